@@ -3,9 +3,9 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { PROGRAM } from "../test/support/cli-harness.ts";
-import { NodeProcess } from "../test/support/node-process.ts";
-import type { RealOffice } from "../test/support/real-office.ts";
+import { PROGRAM } from "#test/support/cli-harness";
+import { NodeProcess } from "#test/support/node-process";
+import type { RealOffice } from "#test/support/real-office";
 import { until } from "./measuring.ts";
 
 export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));

@@ -1,7 +1,7 @@
 // Builds everything into dist: tests, daemon, dashboard and the schema of watercooler.yaml.
 //   --without-tests  only what the Debian package needs, in little memory: for a Pi
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
@@ -57,8 +57,17 @@ const compileDescribing = () =>
     packages: "external",
   });
 
+/** Imports such as "#base/id" lead to the sources. In compiled files they lead to compiled ones. */
+function mapImports() {
+  const { type, imports } = JSON.parse(readFileSync("package.json", "utf8"));
+  const manifest = JSON.stringify({ type, imports }).replaceAll("*.ts", "*.js");
+  writeFileSync("dist/build/package.json", manifest);
+}
+
 async function compile() {
   await (isForPi ? compileDescribing() : compileAll());
+  mapImports();
+
   const built = (path) => import(pathToFileURL(join(root, "dist/build/src", path)).href);
   (await built("config/json-schema.js")).writeJsonSchema(SCHEMA);
   (await built("daemon/describe-api.js")).writeOpenApi(OPENAPI);

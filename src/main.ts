@@ -1,17 +1,17 @@
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { homedir, hostname } from "node:os";
-import { builtFile } from "./base/built-file.ts";
-import { EXIT, ExitError } from "./base/exit.ts";
-import { LimitedLog } from "./base/limited-log.ts";
-import type { Log, LogLevel } from "./base/log.ts";
-import type { Result } from "./base/result.ts";
-import { visibleJson, visibleLines, visibleText } from "./base/text/visible-text.ts";
-import type { Clock } from "./base/time/time.ts";
-import { systemTimers } from "./base/time/timers.ts";
-import { hintsFor } from "./cli/hints.ts";
-import { runCli } from "./cli/program.ts";
-import type { Config } from "./config/config.ts";
-import type { NodeRunOptions } from "./daemon/service/run-service.ts";
+import { builtFile } from "#base/built-file";
+import { EXIT, ExitError } from "#base/exit";
+import { LimitedLog } from "#base/limited-log";
+import type { Log, LogLevel } from "#base/log";
+import type { Result } from "#base/result";
+import { visibleJson, visibleLines, visibleText } from "#base/text/visible-text";
+import type { Clock } from "#base/time/time";
+import { systemTimers } from "#base/time/timers";
+import { hintsFor } from "#cli/hints";
+import { runCli } from "#cli/program";
+import type { Config } from "#config/config";
+import type { NodeRunOptions } from "#daemon/service/run-service";
 
 // Starts the program. The clock, the log and the signals are made here and handed to all parts.
 
@@ -64,22 +64,22 @@ export async function main(): Promise<void> {
     runNode,
     // Most commands only ask a node. They would start several times slower with its parts.
     runDemo: async (options) => {
-      const { runDemo } = await import("./demo/demo.ts");
+      const { runDemo } = await import("#demo/demo");
       const program = process.argv[1] ?? "";
       return runDemo(options, { program, stdout, stderr, signal: interrupt.signal });
     },
     joinOffice: async (config, options) => {
-      const { joinOffice } = await import("./daemon/join.ts");
+      const { joinOffice } = await import("#daemon/join");
       const log = createLog("warn", config.logFormat);
       return orThrow(await joinOffice(config, options, { clock, log, signal: interrupt.signal }));
     },
     backup: async ({ config, path: configPath }, options) => {
-      const { backUp } = await import("./daemon/backup/back-up.ts");
+      const { backUp } = await import("#daemon/backup/back-up");
       const node = { dataDir: config.dataDir, name: config.node.name, configPath, version };
       return orThrow(await backUp({ ...options, ...node, wallMs: clock.wallMs() }));
     },
     restore: async (path, dataDir, over) =>
-      orThrow(await (await import("./daemon/backup/restore.ts")).restore(path, dataDir, over)),
+      orThrow(await (await import("#daemon/backup/restore")).restore(path, dataDir, over)),
   });
   // On exit, Node.js crashes if the terminal is closed. Ending by the signal avoids that.
   if (isHungUp) {
@@ -94,8 +94,8 @@ export async function main(): Promise<void> {
 
 async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;
-  const { DemoChannel } = await import("./demo/demo-channel.ts");
-  const { runService } = await import("./daemon/service/run-service.ts");
+  const { DemoChannel } = await import("#demo/demo-channel");
+  const { runService } = await import("#daemon/service/run-service");
   const demo = DemoChannel.open();
   // SIGHUP means that the terminal was closed, or, for a service without one, to reload.
   const canReload = demo === undefined && !hasTerminal();

@@ -96,7 +96,7 @@ const IMPURE_FILES = [
 const IMPURE = [
   /from "node:/,
   // These libraries only check and convert values.
-  /from "(?!\.|node:|(?:valibot|csv-stringify\/sync|ipaddr\.js|@scure\/base|temporal-polyfill)")[^"]+"/,
+  /from "(?![.#]|node:|(?:valibot|csv-stringify\/sync|ipaddr\.js|@scure\/base|temporal-polyfill)")[^"]+"/,
   /\bDate\.now\b|\bTemporal\.Now\b|\bnew Date\(\)/,
   /\bMath\.random\b/,
   /\b(setTimeout|setInterval|queueMicrotask|fetch)\(/,
@@ -124,10 +124,16 @@ const folderOf = (path: string) =>
     ? "firmware-bridge"
     : (/^src\/([^/]+)\//.exec(path)?.[1] ?? "");
 
+const { imports: SUBPATHS } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
+  imports: Record<string, string>;
+};
+
 function importsOf({ path, text }: Source): readonly string[] {
-  return [...text.matchAll(/(?:from|import\(|import)\s*"(\.[^"]+)"/g)].map(([, target]) =>
-    normalize(join(dirname(path), target ?? "")),
-  );
+  return [...text.matchAll(/(?:from|import\(|import)\s*"([.#][^"]+)"/g)].map(([, target = ""]) => {
+    const [first, ...rest] = target.split("/");
+    const subpath = SUBPATHS[`${first}/*`]?.replace("*", rest.join("/"));
+    return normalize(subpath ?? join(dirname(path), target));
+  });
 }
 
 function forbiddenImports(all: readonly Source[]): readonly string[] {
@@ -175,6 +181,7 @@ function untidy(all: readonly Source[]): readonly string[] {
     if (!/^[a-z0-9/.-]+$/.test(path)) found.push(`${path}: not kebab-case`);
     if (/\/(utils|helpers|manager|index)\b/.test(path)) found.push(`${path}: a name of no meaning`);
     if (/: any\b|as any\b|@ts-|biome-ignore|TODO|FIXME/.test(text)) found.push(`${path}: shortcut`);
+    if (text.includes('from "../../../')) found.push(`${path}: a long import in place of "#"`);
     if (text.includes("...{")) found.push(`${path}: a spread of a literal`);
     if (/^\s*(export )?(async )?function \w+\([^){]*: boolean/m.test(text)) {
       found.push(`${path}: a boolean parameter`);
@@ -271,7 +278,11 @@ test("no generated key is exported as JWK", () => {
 
 test("each rule finds what it is for", () => {
   const bad = (path: string, text: string) => [{ path, text }];
-  assert.equal(forbiddenImports(bad("src/mesh/a.ts", 'import "x" from "../node/b.ts"')).length, 1);
+  assert.equal(
+    forbiddenImports(bad("src/mesh/a.ts", 'import "x" from "../daemon/b.ts"')).length,
+    1,
+  );
+  assert.equal(forbiddenImports(bad("src/mesh/a.ts", 'import "#daemon/b"')).length, 1);
   for (const text of ['import a from "node:fs"', "Date.now()", "Math.random()", "setTimeout(f)"]) {
     assert.notEqual(impurities(bad("src/mesh/protocol/a.ts", text)).length, 0, text);
   }

@@ -1,7 +1,7 @@
 // The office of 500 devices on one machine with Home Assistant, its recorder and mosquitto.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Entity, HomeAssistant } from "../../test/system/home-assistant/home-assistant.ts";
+import { type Entity, HomeAssistant } from "#test/system/home-assistant/home-assistant";
 import { until } from "../measuring.ts";
 import { Lamp, type Motion, serveLamp } from "../office/lamp.ts";
 import { progress } from "../report.ts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "mqtt";
-import { freePorts } from "../../test/support/node-process.ts";
+import { freePorts } from "#test/support/node-process";
 import {
   atRate,
   corePercent,

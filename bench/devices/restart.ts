@@ -1,13 +1,13 @@
 // The 8 Pis with 500 devices restart together on slow processors, just before a full hour ends.
 import { join } from "node:path";
-import { silentLog } from "../../src/base/log.ts";
-import { HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { decodeJournal, encodeJournal } from "../../src/office/history/readings.ts";
-import type { SegmentDocument } from "../../src/office/history/schemas.ts";
-import { toSteps } from "../../src/office/history/storage/bucket.ts";
-import { SqliteHistory } from "../../src/office/history/storage/file-sqlite.ts";
-import type { SeriesName } from "../../src/office/history/storage/segment.ts";
-import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
+import { silentLog } from "#base/log";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { decodeJournal, encodeJournal } from "#office/history/readings";
+import type { SegmentDocument } from "#office/history/schemas";
+import { toSteps } from "#office/history/storage/bucket";
+import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import type { SeriesName } from "#office/history/storage/segment";
+import type { MeshDocument } from "#office/nodes/schemas";
 import { corePercent, mean, nowMs } from "../measuring.ts";
 import { profile } from "../profile.ts";
 import { progress, reportGoal, rounded } from "../report.ts";

@@ -2,9 +2,9 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { HistoryDocument } from "../../src/office/history/schemas.ts";
-import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
-import { RealOffice } from "../../test/support/real-office.ts";
+import type { HistoryDocument } from "#office/history/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import { RealOffice } from "#test/support/real-office";
 import { mean, median, type Running, until } from "../measuring.ts";
 import { Lamp, LIGHT_RULE, pushMotion, serveLamp } from "../office/lamp.ts";
 import { profile } from "../profile.ts";

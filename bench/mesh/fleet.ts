@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts } from "../../test/support/node-process.ts";
+import { freePorts } from "#test/support/node-process";
 import { until } from "../measuring.ts";
 import type { Order, Plan, Report } from "./orders.ts";
 import type { System } from "./systems.ts";

@@ -1,10 +1,10 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { type Config, completeConfig } from "../../src/config/config.ts";
-import { startNode } from "../../src/daemon/start-node.ts";
-import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
-import { readingsIn, toSample } from "../../src/office/devices/stored-readings.ts";
-import { sampleTable } from "../../src/office/devices/tables.ts";
+import { type Config, completeConfig } from "#config/config";
+import { startNode } from "#daemon/start-node";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { readingsIn, toSample } from "#office/devices/stored-readings";
+import { sampleTable } from "#office/devices/tables";
 import type { Plan } from "./orders.ts";
 import { serve } from "./serve.ts";
 

@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { mintCertificates } from "../../src/trust/keys/certificate.ts";
-import { makeRootKey } from "../../src/trust/keys/root-key.ts";
-import { enrol } from "../../src/trust/members/enrol.ts";
+import { mintCertificates } from "#trust/keys/certificate";
+import { makeRootKey } from "#trust/keys/root-key";
+import { enrol } from "#trust/members/enrol";
 import { MINT, ROOT, SERVICE_ENV } from "../service.ts";
 
 export const RIVALS = join(ROOT, "bench/rivals");

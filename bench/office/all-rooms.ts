@@ -1,11 +1,11 @@
 // The history of all rooms: the cost of a week, and a lamp while guests ask for it without pause.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { DAY_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { writeSeries } from "../../src/demo/past.ts";
-import { bucketOf, toSteps } from "../../src/office/history/storage/bucket.ts";
-import { idOf } from "../../test/support/api-fake-office.ts";
-import { RealOffice } from "../../test/support/real-office.ts";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { writeSeries } from "#demo/past";
+import { bucketOf, toSteps } from "#office/history/storage/bucket";
+import { idOf } from "#test/support/api-fake-office";
+import { RealOffice } from "#test/support/real-office";
 import { median, processorMs } from "../measuring.ts";
 import { reportGoal } from "../report.ts";
 import { type Pi, startPis } from "../service.ts";

@@ -1,7 +1,7 @@
 // Counts the bytes that a Pi sends to its disk in an office of 200 Pis.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { DAY_MS, HOUR_MS } from "../../src/base/time/time.ts";
+import { DAY_MS, HOUR_MS } from "#base/time/time";
 import { sum } from "../measuring.ts";
 import { progress, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";

@@ -1,15 +1,15 @@
 // A new Pi's first report: it has a month's minutes of 8 rooms, and no summary of any day.
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import type { Kind } from "../../src/base/readings/kind.ts";
-import { DAY_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { HISTORY_BYTES_MAX } from "../../src/office/history/history.ts";
-import { bucketOf, toSteps } from "../../src/office/history/storage/bucket.ts";
-import { SqliteHistory } from "../../src/office/history/storage/file-sqlite.ts";
-import { encodeSegment, type SeriesName } from "../../src/office/history/storage/segment.ts";
-import type { ReportDocument } from "../../src/office/report/schemas.ts";
-import { idOf } from "../../test/support/api-fake-office.ts";
-import { RealOffice } from "../../test/support/real-office.ts";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { HISTORY_BYTES_MAX } from "#office/history/history";
+import { bucketOf, toSteps } from "#office/history/storage/bucket";
+import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import { encodeSegment, type SeriesName } from "#office/history/storage/segment";
+import type { ReportDocument } from "#office/report/schemas";
+import { idOf } from "#test/support/api-fake-office";
+import { RealOffice } from "#test/support/real-office";
 import { processorMs, until } from "../measuring.ts";
 import { profile } from "../profile.ts";
 import { reportColumn } from "../report.ts";

@@ -3,7 +3,7 @@ import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { RealOffice } from "../../test/support/real-office.ts";
+import { RealOffice } from "#test/support/real-office";
 import { exactProcessorMs, freeze, median, memoryMiB, nowMs, until } from "../measuring.ts";
 import { profile } from "../profile.ts";
 import { progress, reportColumn, reportGoal } from "../report.ts";

@@ -70,11 +70,8 @@ function closure(names) {
 
 /** The project's direct dependencies. */
 function direct() {
-  const own = [manifestOf("."), manifestOf("firmware-bridge")];
-  const names = own.flatMap(({ dependencies = {}, optionalDependencies = {} }) =>
-    Object.keys({ ...dependencies, ...optionalDependencies }),
-  );
-  return [...new Set(names)].filter((name) => name !== "firmware-bridge");
+  const { dependencies, optionalDependencies } = manifestOf(".");
+  return Object.keys({ ...dependencies, ...optionalDependencies });
 }
 
 const isExternal = (name) => EXTERNAL.includes(name);

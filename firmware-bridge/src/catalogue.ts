@@ -1,25 +1,13 @@
 // The catalogue of all platforms, sensors and outputs, and the settings of a device.
 
 import * as v from "valibot";
-import { type NodeId, parseNodeId } from "../../src/base/id.ts";
-import { isKind } from "../../src/base/readings/kind.ts";
-import { DEVICE_NAME_LENGTH_MAX } from "../../src/base/readings/reading.ts";
-import { err, ok, type Result } from "../../src/base/result.ts";
-import {
-  type InputMistake,
-  mistakeOf,
-  reasonOfIssue,
-  suchAs,
-  typed,
-} from "../../src/base/settings/mistake.ts";
-import {
-  allowedWords,
-  mapping,
-  number,
-  optional,
-  room,
-} from "../../src/base/settings/schema-values.ts";
-import { ROOM_NAME_PATTERN } from "../../src/base/text/room-name.ts";
+import { type NodeId, parseNodeId } from "#base/id";
+import { isKind } from "#base/readings/kind";
+import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { err, ok, type Result } from "#base/result";
+import { type InputMistake, mistakeOf, reasonOfIssue, suchAs, typed } from "#base/settings/mistake";
+import { allowedWords, mapping, number, optional, room } from "#base/settings/schema-values";
+import { ROOM_NAME_PATTERN } from "#base/text/room-name";
 import type { FindRules } from "./findable.ts";
 import {
   type CompletedOutput,

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { SECOND_MS } from "../../src/base/time/time.ts";
+import { SECOND_MS } from "#base/time/time";
 
 /** These tools take some milliseconds, and much longer on a machine that swaps. A guess. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;

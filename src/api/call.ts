@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import type { Caller } from "../feature/caller.ts";
-import type { FeatureContext } from "../feature/feature.ts";
-import { type Call, Refused } from "../feature/operation.ts";
-import { explainIssue } from "../feature/schema-issue.ts";
+import type { Caller } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { type Call, Refused } from "#feature/operation";
+import { explainIssue } from "#feature/schema-issue";
 import type { PathParams, Route } from "./http/router.ts";
 
 /** No document of the API is nearly this deep, and code that walks a deeper one can take long. */

@@ -1,8 +1,8 @@
 // This file is loaded at the first request for metrics.
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
-import type { Metric } from "../base/service.ts";
-import { visibleLines } from "../base/text/visible-text.ts";
-import { MINUTE_MS } from "../base/time/time.ts";
+import type { Metric } from "#base/service";
+import { visibleLines } from "#base/text/visible-text";
+import { MINUTE_MS } from "#base/time/time";
 
 /** Prometheus' text format, version 0.0.4. */
 export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;

@@ -1,8 +1,8 @@
 import { type ConversionConfig, type JsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import * as v from "valibot";
-import type { Feature } from "../feature/feature.ts";
-import type { LiveList } from "../feature/live-list.ts";
-import type { Operation } from "../feature/operation.ts";
+import type { Feature } from "#feature/feature";
+import type { LiveList } from "#feature/live-list";
+import type { Operation } from "#feature/operation";
 import { apiOperations } from "./operations.ts";
 import * as apiSchemas from "./schemas.ts";
 

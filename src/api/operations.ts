@@ -1,12 +1,12 @@
 import { readFile } from "node:fs/promises";
 import * as v from "valibot";
-import { builtFile } from "../base/built-file.ts";
-import type { Metric } from "../base/service.ts";
-import type { Caller } from "../feature/caller.ts";
-import { optionalField } from "../feature/fields.ts";
-import type { Operation } from "../feature/operation.ts";
-import { Encoded, operation, Refused } from "../feature/operation.ts";
-import type { CallerApi } from "../mcp/tool.ts";
+import { builtFile } from "#base/built-file";
+import type { Metric } from "#base/service";
+import type { Caller } from "#feature/caller";
+import { optionalField } from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { Encoded, operation, Refused } from "#feature/operation";
+import type { CallerApi } from "#mcp/tool";
 import type { Route } from "./http/router.ts";
 import { descriptionSchema, mcpBody } from "./schemas.ts";
 
@@ -48,7 +48,7 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
     returns: "text/event-stream",
     answers: { 200: "The answer, as one event or as JSON." },
     run: async ({ query, body, headers, caller, context: { version } }, running) => {
-      const { answerMcp } = await import("../mcp/server.ts");
+      const { answerMcp } = await import("#mcp/server");
       const api = () => apiOf(caller, running);
       return answerMcp({ version, writes: query.write === "yes", api }, body, headers);
     },

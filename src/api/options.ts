@@ -1,4 +1,4 @@
-import type { FeatureContext } from "../feature/feature.ts";
+import type { FeatureContext } from "#feature/feature";
 import type { AccessFacts } from "./auth/access-facts.ts";
 
 export interface ApiOptions {

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, optionalField, wholeNumber } from "../feature/fields.ts";
+import { described, list, optionalField, wholeNumber } from "#feature/fields";
 
 const mistake = v.object({
   place: described(

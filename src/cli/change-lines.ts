@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import { type AuthoredChange, changeSentences } from "../office/access/shared/sentence.ts";
-import { deviceSchema } from "../office/devices/schemas.ts";
-import { nodeSchema } from "../office/nodes/schemas.ts";
-import { selfSchema } from "../office/status/schemas.ts";
+import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
+import { deviceSchema } from "#office/devices/schemas";
+import { nodeSchema } from "#office/nodes/schemas";
+import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "./cli.ts";
 import { roomNames } from "./room-names.ts";
 

@@ -1,5 +1,5 @@
-import { visibleJson } from "../base/text/visible-text.ts";
-import { selfSchema } from "../office/status/schemas.ts";
+import { visibleJson } from "#base/text/visible-text";
+import { selfSchema } from "#office/status/schemas";
 import type { NodeClient } from "./client.ts";
 import { apiClient, type NodeApiOptions } from "./connect.ts";
 import type { CliDeps } from "./deps.ts";

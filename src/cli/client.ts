@@ -4,16 +4,16 @@ import type { IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
 import { connect } from "node:net";
 import * as v from "valibot";
-import type { Session } from "../api/client/access.ts";
-import type { Key } from "../api/client/keys.ts";
-import { problemSchema } from "../api/schemas.ts";
-import type { Change } from "../base/change.ts";
-import { EXIT, ExitError } from "../base/exit.ts";
-import type { NodeId } from "../base/id.ts";
-import type { InputMistake } from "../base/settings/mistake.ts";
-import { parseJson } from "../base/text/json.ts";
-import { visibleDocument } from "../base/text/visible-text.ts";
-import { type AccessDocument, accessSchema } from "../office/access/schemas.ts";
+import type { Session } from "#api/client/access";
+import type { Key } from "#api/client/keys";
+import { problemSchema } from "#api/schemas";
+import type { Change } from "#base/change";
+import { EXIT, ExitError } from "#base/exit";
+import type { NodeId } from "#base/id";
+import type { InputMistake } from "#base/settings/mistake";
+import { parseJson } from "#base/text/json";
+import { visibleDocument } from "#base/text/visible-text";
+import { type AccessDocument, accessSchema } from "#office/access/schemas";
 import { PinnedAddress } from "./pinned-address.ts";
 import { hasKeyboard } from "./prompt.ts";
 
@@ -142,7 +142,7 @@ export class NodeClient {
   async authorization(method: string, path: string, body = ""): Promise<string | undefined> {
     const key = await this.ownKey();
     if (key === undefined) return undefined;
-    const { bearerFor } = await import("../api/client/bearer.ts");
+    const { bearerFor } = await import("#api/client/bearer");
     const { pathname, search } = new URL(this.base + path);
     const { challenge } = await this.openAccess();
     return `Bearer ${bearerFor(key, challenge, { method, target: pathname + search, body })}`;
@@ -190,9 +190,9 @@ export class NodeClient {
   }
 
   private async recoveryKey(): Promise<Key | undefined> {
-    const { keptRootSeed } = await import("../trust/keys/root-key-file.ts");
+    const { keptRootSeed } = await import("#trust/keys/root-key-file");
     const seed = this.rootFolder && keptRootSeed(this.rootFolder);
-    return seed ? (await import("../api/client/keys.ts")).keyOfSeed(seed) : undefined;
+    return seed ? (await import("#api/client/keys")).keyOfSeed(seed) : undefined;
   }
 
   private async sendOnce(method: Method, path: string, body?: object): Promise<unknown> {
@@ -293,7 +293,7 @@ export class NodeClient {
 const ACCESS_PATH = "/v1/access";
 const LOGIN = 'run "watercooler login", or set WATERCOOLER_NAME and WATERCOOLER_PASSWORD';
 
-const steps = () => import("../api/client/access.ts");
+const steps = () => import("#api/client/access");
 
 /** False for the socket file of another user, and for one that a killed process has left. */
 function isOpen(path: string): Promise<boolean> {

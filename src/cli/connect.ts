@@ -3,12 +3,12 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
-import { isLoopback } from "../api/auth/origin-check.ts";
-import { ownerSocket } from "../api/http/owner-socket.ts";
-import { statOf, textOrEmpty } from "../base/optional-file.ts";
-import { parseJson } from "../base/text/json.ts";
-import { chosenPorts } from "../config/chosen-ports.ts";
-import { waitingLine } from "../trust/joining/waiting-file.ts";
+import { isLoopback } from "#api/auth/origin-check";
+import { ownerSocket } from "#api/http/owner-socket";
+import { statOf, textOrEmpty } from "#base/optional-file";
+import { parseJson } from "#base/text/json";
+import { chosenPorts } from "#config/chosen-ports";
+import { waitingLine } from "#trust/joining/waiting-file";
 import { NodeClient } from "./client.ts";
 import type { CliDeps } from "./deps.ts";
 import { NODE_DEFAULT, nodeUrl } from "./node-url.ts";

@@ -1,9 +1,9 @@
 // Where a command gets its key: from a link, from a name and a password, or from `login`.
 
-import { type Key, keyOfSecret } from "../api/client/keys.ts";
-import { keyOfPassword } from "../api/client/passwords.ts";
-import { EXIT, ExitError } from "../base/exit.ts";
-import { readInput } from "../base/settings/read-input.ts";
+import { type Key, keyOfSecret } from "#api/client/keys";
+import { keyOfPassword } from "#api/client/passwords";
+import { EXIT, ExitError } from "#base/exit";
+import { readInput } from "#base/settings/read-input";
 import { readLine } from "./prompt.ts";
 
 /** Links are much shorter. */

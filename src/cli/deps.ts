@@ -1,10 +1,10 @@
-import type { Config } from "../config/config.ts";
-import type { Loaded } from "../config/load.ts";
-import type { BackupDocument, BackupJob } from "../daemon/backup/back-up.ts";
-import type { RestoreDocument, RestoreOver } from "../daemon/backup/restore.ts";
-import type { Joined, JoinOptions } from "../daemon/join.ts";
-import type { NodeRunOptions } from "../daemon/service/run-service.ts";
-import type { DemoOptions } from "../demo/demo.ts";
+import type { Config } from "#config/config";
+import type { Loaded } from "#config/load";
+import type { BackupDocument, BackupJob } from "#daemon/backup/back-up";
+import type { RestoreDocument, RestoreOver } from "#daemon/backup/restore";
+import type { Joined, JoinOptions } from "#daemon/join";
+import type { NodeRunOptions } from "#daemon/service/run-service";
+import type { DemoOptions } from "#demo/demo";
 
 /**
  * Gives commands access to the terminal, the environment and this machine's node. `main.ts` passes

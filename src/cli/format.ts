@@ -1,7 +1,7 @@
-import { isUnit, UNITS } from "../base/readings/kind.ts";
-import type { Switched } from "../base/readings/output.ts";
-import { nameOfRoomKey } from "../base/text/room-name.ts";
-import { explainInEnglish, type Reason } from "../office/control/shared/output-reason.ts";
+import { isUnit, UNITS } from "#base/readings/kind";
+import type { Switched } from "#base/readings/output";
+import { nameOfRoomKey } from "#base/text/room-name";
+import { explainInEnglish, type Reason } from "#office/control/shared/output-reason";
 
 const MINUTE_S = 60;
 const HOUR_S = 3_600;

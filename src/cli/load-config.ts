@@ -1,6 +1,6 @@
-import { EXIT, ExitError } from "../base/exit.ts";
-import type { Result } from "../base/result.ts";
-import type { Loaded } from "../config/load.ts";
+import { EXIT, ExitError } from "#base/exit";
+import type { Result } from "#base/result";
+import type { Loaded } from "#config/load";
 import type { CliDeps } from "./deps.ts";
 import { forShell } from "./format.ts";
 import type { LocalOptions } from "./options.ts";
@@ -11,7 +11,7 @@ export async function tryLoad(
   { config, data }: LocalOptions,
 ): Promise<Result<Loaded, readonly string[]>> {
   // Imported here because most commands need neither the parser nor the schema.
-  const { loadConfig } = await import("../config/load.ts");
+  const { loadConfig } = await import("#config/load");
   return loadConfig({ ...deps, dataDir: data, explicitPath: config });
 }
 

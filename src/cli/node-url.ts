@@ -1,4 +1,4 @@
-import { EXIT, ExitError } from "../base/exit.ts";
+import { EXIT, ExitError } from "#base/exit";
 
 export const API_PORT = 8080;
 export const NODE_DEFAULT = `http://127.0.0.1:${API_PORT}`;

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
-import { EXIT, ExitError } from "../base/exit.ts";
-import { parseDuration } from "../base/time/duration.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { parseDuration } from "#base/time/duration";
 import type { Cli } from "./cli.ts";
 
 /**

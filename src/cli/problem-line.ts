@@ -1,6 +1,6 @@
-import type { Problem } from "../base/problems/problem.ts";
-import { problemSentence } from "../base/problems/sentence.ts";
-import type { AccessDocument } from "../office/access/schemas.ts";
+import type { Problem } from "#base/problems/problem";
+import { problemSentence } from "#base/problems/sentence";
+import type { AccessDocument } from "#office/access/schemas";
 import { type Degrees, quantity } from "./format.ts";
 import type { Cell } from "./table.ts";
 

@@ -1,5 +1,5 @@
 import { Command, CommanderError } from "commander";
-import { EXIT, ExitError } from "../base/exit.ts";
+import { EXIT, ExitError } from "#base/exit";
 import { COMMAND_LIST } from "./command-list.ts";
 import type { CliDeps } from "./deps.ts";
 import type { RunWork } from "./options.ts";

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
-import { EXIT, ExitError } from "../base/exit.ts";
+import { EXIT, ExitError } from "#base/exit";
 
 /** The lines of a pipe. One reader has them all, because it reads ahead. */
 let piped: AsyncIterator<string> | undefined;

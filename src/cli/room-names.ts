@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { nameOfRoomKey } from "../base/text/room-name.ts";
-import { roomSchema } from "../office/rooms/schemas.ts";
+import { nameOfRoomKey } from "#base/text/room-name";
+import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "./cli.ts";
 import { emptyIfFailed } from "./client.ts";
 import { roomTitle } from "./format.ts";

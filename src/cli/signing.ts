@@ -1,8 +1,8 @@
 // Shows the person what she signs without having entered it. The Pi that offers it may be hacked.
 
-import type { Change } from "../base/change.ts";
-import { roomKey } from "../base/text/room-name.ts";
-import { visibleJson } from "../base/text/visible-text.ts";
+import type { Change } from "#base/change";
+import { roomKey } from "#base/text/room-name";
+import { visibleJson } from "#base/text/visible-text";
 import type { Cli } from "./cli.ts";
 
 /** Call it before the changes are signed: a Pi can keep a signature and answer with an error. */

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { EXIT, ExitError } from "../base/exit.ts";
+import { EXIT, ExitError } from "#base/exit";
 
 export const SERVICE = "watercooler";
 

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { err, ok, type Result } from "../base/result.ts";
-import { type MistakeReason, reasonOfIssue } from "../base/settings/mistake.ts";
+import { err, ok, type Result } from "#base/result";
+import { type MistakeReason, reasonOfIssue } from "#base/settings/mistake";
 import { SCHEMA_BY_KEY } from "./office-schema.ts";
 import { type ConfigFile, fileSchema } from "./schema.ts";
 import type { LineProblem } from "./yaml-text.ts";

@@ -4,8 +4,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
-import { textOrEmpty } from "../base/optional-file.ts";
-import { parseJson } from "../base/text/json.ts";
+import { textOrEmpty } from "#base/optional-file";
+import { parseJson } from "#base/text/json";
 
 const PORTS_FILE = "ports.json";
 

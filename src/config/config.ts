@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import * as v from "valibot";
-import { isName, NAME_LENGTH_MAX } from "../base/readings/reading.ts";
-import { roomKey, roomOfPi } from "../base/text/room-name.ts";
+import { isName, NAME_LENGTH_MAX } from "#base/readings/reading";
+import { roomKey, roomOfPi } from "#base/text/room-name";
 import { type ConfigFile, fileSchema, type Settings } from "./schema.ts";
 
 /** A certificate for HTTPS whose key fits. */

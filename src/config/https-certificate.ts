@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
-import { type Fault, fault } from "../base/problems/fault.ts";
-import { err, ok, type Result } from "../base/result.ts";
-import { readInput } from "../base/settings/read-input.ts";
-import { HOUR_MS, type Millis } from "../base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { err, ok, type Result } from "#base/result";
+import { readInput } from "#base/settings/read-input";
+import { HOUR_MS, type Millis } from "#base/time/time";
 import type { Config } from "./config.ts";
 
 /** A certificate with its chain has about 6 kB. */

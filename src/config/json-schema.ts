@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type JsonSchema, toJsonSchema } from "@valibot/to-json-schema";
 import * as v from "valibot";
-import { PLATFORMS, roleOf } from "../../firmware-bridge/src/catalogue.ts";
-import { outputSettingsOf } from "../../firmware-bridge/src/outputs/catalogue.ts";
-import { commonSettings, type Platform } from "../../firmware-bridge/src/sensors/platform.ts";
+import { PLATFORMS, roleOf } from "#firmware-bridge/catalogue";
+import { outputSettingsOf } from "#firmware-bridge/outputs/catalogue";
+import { commonSettings, type Platform } from "#firmware-bridge/sensors/platform";
 import { officeSchema } from "./office-schema.ts";
 import { fileSchema } from "./schema.ts";
 

@@ -1,8 +1,8 @@
 import { lstatSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { fromUtf8 } from "../base/bytes/bytes.ts";
-import { err, ok, type Result } from "../base/result.ts";
-import { readInput } from "../base/settings/read-input.ts";
+import { fromUtf8 } from "#base/bytes/bytes";
+import { err, ok, type Result } from "#base/result";
+import { readInput } from "#base/settings/read-input";
 import { checkConfig } from "./check.ts";
 import { chosenPorts } from "./chosen-ports.ts";
 import { type Config, completeConfig, nameOf, type Surroundings } from "./config.ts";

@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import { canBeOfficeNetwork, isSubnet } from "../base/network/private-networks.ts";
-import { RULE_DAYS, USE_THERMOSTAT } from "../base/readings/advice-rule.ts";
-import { ROOM_KINDS } from "../base/readings/kind.ts";
-import { targetRange } from "../base/readings/target-value.ts";
-import { THERMOSTAT_MODES } from "../base/readings/thermostat.ts";
-import { typed } from "../base/settings/mistake.ts";
+import { canBeOfficeNetwork, isSubnet } from "#base/network/private-networks";
+import { RULE_DAYS, USE_THERMOSTAT } from "#base/readings/advice-rule";
+import { ROOM_KINDS } from "#base/readings/kind";
+import { targetRange } from "#base/readings/target-value";
+import { THERMOSTAT_MODES } from "#base/readings/thermostat";
+import { typed } from "#base/settings/mistake";
 import {
   allowedWords,
   between,
@@ -23,16 +23,16 @@ import {
   text,
   timerDuration,
   withDefault,
-} from "../base/settings/schema-values.ts";
-import { dayPartOf, minuteOf } from "../base/time/week.ts";
-import { mattermost, mattermostChannel } from "../integrations/chat/mattermost/settings.ts";
-import { slack, slackChannel } from "../integrations/chat/slack/settings.ts";
-import { mqtt } from "../integrations/home-assistant/settings.ts";
-import { influx } from "../integrations/influx/settings.ts";
-import { mqttTopic } from "../integrations/mqtt/settings.ts";
-import { ntfy } from "../integrations/ntfy/settings.ts";
-import { teams } from "../integrations/teams/settings.ts";
-import { webhook } from "../integrations/webhook/settings.ts";
+} from "#base/settings/schema-values";
+import { dayPartOf, minuteOf } from "#base/time/week";
+import { mattermost, mattermostChannel } from "#integrations/chat/mattermost/settings";
+import { slack, slackChannel } from "#integrations/chat/slack/settings";
+import { mqtt } from "#integrations/home-assistant/settings";
+import { influx } from "#integrations/influx/settings";
+import { mqttTopic } from "#integrations/mqtt/settings";
+import { ntfy } from "#integrations/ntfy/settings";
+import { teams } from "#integrations/teams/settings";
+import { webhook } from "#integrations/webhook/settings";
 import { timeZone, week, writtenHours } from "./week-schema.ts";
 
 // The settings of the whole office. Every Pi applies what any Pi stored, so no key here may name a

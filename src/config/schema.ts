@@ -16,8 +16,8 @@ import {
   text,
   timerDuration,
   withDefault,
-} from "../base/settings/schema-values.ts";
-import { PLACE_LENGTH_MAX } from "../base/text/room-name.ts";
+} from "#base/settings/schema-values";
+import { PLACE_LENGTH_MAX } from "#base/text/room-name";
 
 const PLACE_ALLOWED = `text of 1 to ${PLACE_LENGTH_MAX} characters`;
 const place = v.pipe(text(1), v.maxLength(PLACE_LENGTH_MAX, PLACE_ALLOWED));

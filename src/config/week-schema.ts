@@ -1,7 +1,7 @@
 import * as v from "valibot";
-import { suchAs, typed } from "../base/settings/mistake.ts";
-import { list, mapping, withDefault } from "../base/settings/schema-values.ts";
-import { dayPartOf, isZone, WEEKDAYS, type Weekday } from "../base/time/week.ts";
+import { suchAs, typed } from "#base/settings/mistake";
+import { list, mapping, withDefault } from "#base/settings/schema-values";
+import { dayPartOf, isZone, WEEKDAYS, type Weekday } from "#base/time/week";
 
 const ZONE_ALLOWED = suchAs("a time zone that this Pi knows,", '"Europe/Lisbon"', ' or "UTC"');
 export const timeZone = v.pipe(

@@ -2,8 +2,8 @@
 // Only the Pi's own file and the command line have YAML. It never comes from the network.
 
 import { type Document, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
-import { err, ok, type Result } from "../base/result.ts";
-import { messageOf } from "../base/time/deadline.ts";
+import { err, ok, type Result } from "#base/result";
+import { messageOf } from "#base/time/deadline";
 import { trapsIn } from "./yaml-traps.ts";
 
 /** Each alias can double the size of the one before. */

@@ -1,12 +1,12 @@
-import type { AccessFacts } from "../api/auth/access-facts.ts";
-import { isInSubnet } from "../base/ip.ts";
-import { isOnOwnNetwork } from "../base/network/listen.ts";
-import type { FeatureContext } from "../feature/feature.ts";
-import { accessFeature } from "../office/access/feature.ts";
-import { networkFeature } from "../office/network/feature.ts";
-import { nodesFeature } from "../office/nodes/feature.ts";
-import { settingsFeature } from "../office/settings/feature.ts";
-import { createVerifier, identityOfSeed } from "../trust/keys/identity.ts";
+import type { AccessFacts } from "#api/auth/access-facts";
+import { isInSubnet } from "#base/ip";
+import { isOnOwnNetwork } from "#base/network/listen";
+import type { FeatureContext } from "#feature/feature";
+import { accessFeature } from "#office/access/feature";
+import { networkFeature } from "#office/network/feature";
+import { nodesFeature } from "#office/nodes/feature";
+import { settingsFeature } from "#office/settings/feature";
+import { createVerifier, identityOfSeed } from "#trust/keys/identity";
 
 /** Tells the API what it must know about the office to decide who may do what. */
 export function accessFacts({ use }: FeatureContext): AccessFacts {

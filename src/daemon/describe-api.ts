@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { openApi } from "../api/openapi.ts";
+import { openApi } from "#api/openapi";
 import { FEATURES } from "./features.ts";
 
 /** Writes the document of `/openapi.json`. Runs when the package is built. */

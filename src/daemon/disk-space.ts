@@ -1,5 +1,5 @@
 import { statfsSync } from "node:fs";
-import { type Fault, fault } from "../base/problems/fault.ts";
+import { type Fault, fault } from "#base/problems/fault";
 
 /** Below both limits, the next update or log can fill the card. Guesses. */
 const FREE_MB_MIN = 500;

@@ -1,8 +1,8 @@
-import { addressOf, splitListen } from "../base/id.ts";
-import type { Log } from "../base/log.ts";
-import { listenError } from "../base/network/listen.ts";
-import { noteChosenPorts } from "../config/chosen-ports.ts";
-import type { Config } from "../config/config.ts";
+import { addressOf, splitListen } from "#base/id";
+import type { Log } from "#base/log";
+import { listenError } from "#base/network/listen";
+import { noteChosenPorts } from "#config/chosen-ports";
+import type { Config } from "#config/config";
 
 const PORTS_TRIED_MAX = 100;
 

@@ -1,19 +1,19 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "../base/result.ts";
-import type { Config } from "../config/config.ts";
-import { STORE_FILE } from "../mesh/store/header.ts";
-import { acquireLock } from "../mesh/store/lock.ts";
+import { err, ok, type Result } from "#base/result";
+import type { Config } from "#config/config";
+import { STORE_FILE } from "#mesh/store/header";
+import { acquireLock } from "#mesh/store/lock";
 import {
   askToJoin,
   type EnterPorts,
   makeOffice,
   saveMembership,
-} from "../trust/joining/enter-office.ts";
-import { type Entering, type JoinWish, readJoinWish } from "../trust/joining/seek-office.ts";
-import { dropRootKey } from "../trust/keys/root-key-file.ts";
-import { isCodeOf } from "../trust/members/join-code.ts";
-import { membershipPath, readMembership } from "../trust/members/membership-file.ts";
+} from "#trust/joining/enter-office";
+import { type Entering, type JoinWish, readJoinWish } from "#trust/joining/seek-office";
+import { dropRootKey } from "#trust/keys/root-key-file";
+import { isCodeOf } from "#trust/members/join-code";
+import { membershipPath, readMembership } from "#trust/members/membership-file";
 import { asOwner, namesIn } from "./backup/data-files.ts";
 import { finishRestore } from "./backup/finish-restore.ts";
 import { openIdentity } from "./open-data.ts";

@@ -3,19 +3,19 @@
 // Each Pi writes since when it knows the office, because of two offices on one network the older
 // one has the name. When a Pi dies, the next one answers.
 
-import { record, uint } from "../base/bytes/tlv.ts";
-import { splitListen } from "../base/id.ts";
-import { machineAddresses } from "../base/network/listen.ts";
-import { type Fault, fault } from "../base/problems/fault.ts";
-import { problemSentence } from "../base/problems/sentence.ts";
-import type { Service } from "../base/service.ts";
-import { CLOCK_SET_S, SECOND_MS } from "../base/time/time.ts";
-import type { Feature, FeatureContext } from "../feature/feature.ts";
-import type { OfficeHost } from "../mesh/discovery/discovery-port.ts";
-import { ONLY, singleKey } from "../mesh/tables/keys.ts";
-import { ownTable } from "../mesh/tables/own-table.ts";
-import { nodesFeature } from "../office/nodes/feature.ts";
-import { nodeTable } from "../office/nodes/tables.ts";
+import { record, uint } from "#base/bytes/tlv";
+import { splitListen } from "#base/id";
+import { machineAddresses } from "#base/network/listen";
+import { type Fault, fault } from "#base/problems/fault";
+import { problemSentence } from "#base/problems/sentence";
+import type { Service } from "#base/service";
+import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
+import type { Feature, FeatureContext } from "#feature/feature";
+import type { OfficeHost } from "#mesh/discovery/discovery-port";
+import { ONLY, singleKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { nodesFeature } from "#office/nodes/feature";
+import { nodeTable } from "#office/nodes/tables";
 
 /** How often to look for machines that answer to the office's name. */
 const CHECK_MS = 5 * SECOND_MS;

@@ -1,15 +1,15 @@
 import { join } from "node:path";
-import { builtFile } from "../base/built-file.ts";
-import { ok, type Result } from "../base/result.ts";
-import type { Config } from "../config/config.ts";
-import { STORE_FILE } from "../mesh/store/header.ts";
-import type { Copyable, Store } from "../mesh/store/port.ts";
-import { openOrUnavailable } from "../mesh/store/unavailable-store.ts";
-import { type EnterPorts, enterOffice } from "../trust/joining/enter-office.ts";
-import { loadOrMintCertificate } from "../trust/keys/certificate.ts";
-import { type Identity, loadOrCreateIdentity } from "../trust/keys/identity.ts";
-import { makeFolder } from "../trust/keys/make-folder.ts";
-import type { Membership } from "../trust/members/membership-file.ts";
+import { builtFile } from "#base/built-file";
+import { ok, type Result } from "#base/result";
+import type { Config } from "#config/config";
+import { STORE_FILE } from "#mesh/store/header";
+import type { Copyable, Store } from "#mesh/store/port";
+import { openOrUnavailable } from "#mesh/store/unavailable-store";
+import { type EnterPorts, enterOffice } from "#trust/joining/enter-office";
+import { loadOrMintCertificate } from "#trust/keys/certificate";
+import { type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
+import { makeFolder } from "#trust/keys/make-folder";
+import type { Membership } from "#trust/members/membership-file";
 import { finishRestore } from "./backup/finish-restore.ts";
 
 export interface NodeData {

@@ -1,8 +1,8 @@
-import { seal } from "../api/client/sealing.ts";
-import type { NodeId } from "../base/id.ts";
-import type { RecoveryKeyFile } from "../feature/feature.ts";
-import { identityOfSeed } from "../trust/keys/identity.ts";
-import { dropRootKey, keptRootSeed } from "../trust/keys/root-key-file.ts";
+import { seal } from "#api/client/sealing";
+import type { NodeId } from "#base/id";
+import type { RecoveryKeyFile } from "#feature/feature";
+import { identityOfSeed } from "#trust/keys/identity";
+import { dropRootKey, keptRootSeed } from "#trust/keys/root-key-file";
 
 /** The recovery key in a data folder. The key of a former office does not count. */
 export function recoveryKeyFile(dataDir: string, office: NodeId): RecoveryKeyFile {

@@ -2,9 +2,9 @@
 
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { textOrEmpty } from "../base/optional-file.ts";
-import type { Config } from "../config/config.ts";
-import type { UpdaterFiles } from "../feature/feature.ts";
+import { textOrEmpty } from "#base/optional-file";
+import type { Config } from "#config/config";
+import type { UpdaterFiles } from "#feature/feature";
 
 /** Undefined if this node does not run from the package, so that no updater reads its orders. */
 export function updaterFiles(

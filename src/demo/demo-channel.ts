@@ -1,6 +1,6 @@
-import type { NodeId } from "../base/id.ts";
-import { Refused } from "../feature/operation.ts";
-import type { LinkTransport } from "../mesh/links/port.ts";
+import type { NodeId } from "#base/id";
+import { Refused } from "#feature/operation";
+import type { LinkTransport } from "#mesh/links/port";
 import type { NetworkPlan } from "./network.ts";
 import type { DemoDocument } from "./schemas.ts";
 

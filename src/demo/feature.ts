@@ -4,16 +4,16 @@
 // network, and hears simulated Bluetooth sensors instead of real devices.
 
 import * as v from "valibot";
-import { DAY_MS } from "../base/time/time.ts";
-import type { Feature, FeatureContext } from "../feature/feature.ts";
-import { textParameter } from "../feature/fields.ts";
-import { liveList } from "../feature/live-list.ts";
-import type { Operation } from "../feature/operation.ts";
-import { operation } from "../feature/operation.ts";
-import { devicesFeature } from "../office/devices/feature.ts";
-import { networkFeature } from "../office/network/feature.ts";
-import { peopleFeature } from "../office/people/feature.ts";
-import { targetBody } from "../office/rooms/schemas.ts";
+import { DAY_MS } from "#base/time/time";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { textParameter } from "#feature/fields";
+import { liveList } from "#feature/live-list";
+import type { Operation } from "#feature/operation";
+import { operation } from "#feature/operation";
+import { devicesFeature } from "#office/devices/feature";
+import { networkFeature } from "#office/network/feature";
+import { peopleFeature } from "#office/people/feature";
+import { targetBody } from "#office/rooms/schemas";
 import type { DemoChannel } from "./demo-channel.ts";
 import { HEATER, VISITOR } from "./network.ts";
 import * as schemas from "./schemas.ts";

@@ -1,7 +1,7 @@
 // The week of the demo's office, by this machine's clock. Sensors, phones, the calendar and the
 // made-up past all follow it, so that they agree.
 
-import type { Millis } from "../base/time/time.ts";
+import type { Millis } from "#base/time/time";
 
 /** `days` are digits, with Monday as 1. `from` and `to` are local hours. */
 type Hours = readonly [days: string, from: number, to: number];

@@ -4,9 +4,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { NodeId } from "../base/id.ts";
-import { type Millis, SECOND_MS } from "../base/time/time.ts";
-import { deviceChange } from "../office/devices/changes.ts";
+import type { NodeId } from "#base/id";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
 import { HEATER } from "./network.ts";
 import { send } from "./play-office.ts";
 

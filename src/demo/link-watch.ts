@@ -1,5 +1,5 @@
-import { type Millis, SECOND_MS } from "../base/time/time.ts";
-import type { MeshDocument } from "../office/nodes/schemas.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { MeshDocument } from "#office/nodes/schemas";
 import type { PiProcess } from "./pi-process.ts";
 import type { DemoDocument } from "./schemas.ts";
 

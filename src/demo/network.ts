@@ -2,11 +2,11 @@
 // All addresses are from the ranges for documentation (RFC 5737, RFC 7042), apart from the bit that
 // makes a MAC address private.
 
-import type { Neighbour } from "../../firmware-bridge/src/network/neighbour.ts";
-import type { LocalNetworks, OwnAddress } from "../../firmware-bridge/src/network/port.ts";
-import { type Millis, SECOND_MS } from "../base/time/time.ts";
-import type { NodeContext } from "../mesh/node-context.ts";
-import { hostTable } from "../office/network/tables.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { Neighbour } from "#firmware-bridge/network/neighbour";
+import type { LocalNetworks, OwnAddress } from "#firmware-bridge/network/port";
+import type { NodeContext } from "#mesh/node-context";
+import { hostTable } from "#office/network/tables";
 import { PEOPLE } from "./habits.ts";
 import { OfficeDay } from "./office-day.ts";
 import type { RecordingDocument } from "./schemas.ts";

@@ -1,11 +1,8 @@
-import {
-  type SimulatedKind,
-  SimulatedRoom,
-} from "../../firmware-bridge/src/sensors/simulated-office.ts";
-import { SeededRandom } from "../base/random.ts";
-import type { Kind } from "../base/readings/kind.ts";
-import type { OutputKind } from "../base/readings/output.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../base/time/time.ts";
+import { SeededRandom } from "#base/random";
+import type { Kind } from "#base/readings/kind";
+import type { OutputKind } from "#base/readings/output";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { type SimulatedKind, SimulatedRoom } from "#firmware-bridge/sensors/simulated-office";
 import { hourOf, placesAt } from "./habits.ts";
 
 /** People come, go and change rooms at full minutes. */

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { mappingOf } from "../base/settings/values.ts";
-import { parseJson } from "../base/text/json.ts";
-import { visibleText } from "../base/text/visible-text.ts";
+import { mappingOf } from "#base/settings/values";
+import { parseJson } from "#base/text/json";
+import { visibleText } from "#base/text/visible-text";
 import { MEETINGS } from "./habits.ts";
 import type { OfficeDay } from "./office-day.ts";
 

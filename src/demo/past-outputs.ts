@@ -1,10 +1,10 @@
 // Switches the demo's heater, cooler and fan in the made-up past, as its Pis do from the start on.
 
-import type { OutputKind } from "../base/readings/output.ts";
-import { HOUR_MS, MINUTE_MS } from "../base/time/time.ts";
-import { COOLING, HEATING } from "../office/control/thermostat-wish.ts";
-import { READY_RULES } from "../office/settings/shared/ready-rules.ts";
-import { aimOf } from "../office/thermostats/aim.ts";
+import type { OutputKind } from "#base/readings/output";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { COOLING, HEATING } from "#office/control/thermostat-wish";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { aimOf } from "#office/thermostats/aim";
 import { hourOf, isWorkday } from "./habits.ts";
 import type { DemoReading } from "./office-day.ts";
 

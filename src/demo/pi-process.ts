@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import type { NodeId } from "../base/id.ts";
-import { SECOND_MS } from "../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { SECOND_MS } from "#base/time/time";
 import { DEMO_VARIABLE, type DemoMessage, type NumberedRequest } from "./demo-channel.ts";
 import type { NetworkPlan } from "./network.ts";
 import type { DemoRoom } from "./office-day.ts";

@@ -1,5 +1,5 @@
-import type { Radio } from "../../firmware-bridge/src/bluetooth/radio.ts";
-import { MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Radio } from "#firmware-bridge/bluetooth/radio";
 import type { NetworkPlan } from "./network.ts";
 
 /** From the range for documentation (RFC 7042). */

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, nodeId, optionalField, time, word } from "../feature/fields.ts";
+import { described, list, nodeId, optionalField, time, word } from "#feature/fields";
 
 /** The demo listens only on this machine, so its password is no secret. */
 export const DEMO_OWNER = { name: "Olivia", password: "only for the demo" };

@@ -1,5 +1,5 @@
-import { SECOND_MS } from "../base/time/time.ts";
-import { DEFAULT_PARAMETERS, type OverlayParameters } from "../mesh/protocol/overlay/parameters.ts";
+import { SECOND_MS } from "#base/time/time";
+import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overlay/parameters";
 
 /** Two would be too few: a Pi with one neighbour left evicts others, so each repair spreads. */
 const NEIGHBOURS = 3;

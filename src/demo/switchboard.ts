@@ -1,4 +1,4 @@
-import type { RoomTargetDocument } from "../office/rooms/schemas.ts";
+import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { DemoAnswer, DemoRefusal, DemoRequest } from "./demo-channel.ts";
 import { HEATER } from "./network.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { type Millis, SECOND_MS } from "../base/time/time.ts";
-import { instant, seconds } from "../feature/fields.ts";
-import type { OutputDocument } from "../office/control/schemas.ts";
-import type { MeshDocument, NodeDocument } from "../office/nodes/schemas.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { instant, seconds } from "#feature/fields";
+import type { OutputDocument } from "#office/control/schemas";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { LinkWatch } from "./link-watch.ts";
 import { HEATER } from "./network.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";

@@ -6,18 +6,18 @@
 // When a Pi dies, its last findings stay. They may say why.
 
 import * as v from "valibot";
-import { createHardware, type Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
-import { many, nested, oneOf, optional, record, text } from "../base/bytes/tlv.ts";
-import { parseNodeId } from "../base/id.ts";
-import { type Fault, fault } from "../base/problems/fault.ts";
-import type { Service } from "../base/service.ts";
-import { messageOf } from "../base/time/deadline.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
-import type { Feature, FeatureContext } from "../feature/feature.ts";
-import { list, textParameter } from "../feature/fields.ts";
-import { operation, Refused } from "../feature/operation.ts";
-import { ONLY, singleKey } from "../mesh/tables/keys.ts";
-import { ownTable } from "../mesh/tables/own-table.ts";
+import { many, nested, oneOf, optional, record, text } from "#base/bytes/tlv";
+import { parseNodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { messageOf } from "#base/time/deadline";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { list, textParameter } from "#feature/fields";
+import { operation, Refused } from "#feature/operation";
+import { createHardware, type Hardware } from "#firmware-bridge/buses/hardware";
+import { ONLY, singleKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
 import { type Finding, unchecked } from "./finding.ts";
 import { machineChecks } from "./machine.ts";
 import { SupplyWatch } from "./power.ts";

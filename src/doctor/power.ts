@@ -1,9 +1,9 @@
 // A Pi's power supply and temperature, from files that all models have and the service may read.
 
-import type { Hardware } from "../../firmware-bridge/src/buses/hardware.ts";
-import type { Service } from "../base/service.ts";
-import { HOUR_MS, SECOND_MS } from "../base/time/time.ts";
-import type { Timers } from "../base/time/timers.ts";
+import type { Service } from "#base/service";
+import { HOUR_MS, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
+import type { Hardware } from "#firmware-bridge/buses/hardware";
 import { type Finding, failure, fine, unchecked, warning } from "./finding.ts";
 import type { RunProgram } from "./run-program.ts";
 

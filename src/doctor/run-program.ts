@@ -1,4 +1,4 @@
-import { runTool } from "../../firmware-bridge/src/run-tool.ts";
+import { runTool } from "#firmware-bridge/run-tool";
 
 /** Runs a program of this machine. Returns its output; "" if it is missing or fails. */
 export type RunProgram = (command: string, ...args: readonly string[]) => Promise<string>;

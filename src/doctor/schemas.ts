@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { word } from "../feature/fields.ts";
+import { word } from "#feature/fields";
 
 /** One line of the doctor's report, also in `doctor --json`. */
 export const findingSchema = v.object({

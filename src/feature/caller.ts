@@ -1,6 +1,6 @@
-import type { Change, Signer } from "../base/change.ts";
-import type { NodeId } from "../base/id.ts";
-import type { ProblemAudience } from "../base/problems/order.ts";
+import type { Change, Signer } from "#base/change";
+import type { NodeId } from "#base/id";
+import type { ProblemAudience } from "#base/problems/order";
 import type { Link } from "./writers.ts";
 
 /** "use" includes "view". "push" only sends readings, and reads as little as "none". */

@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import type { Unit } from "../base/readings/kind.ts";
-import { KIND_NAMES, KINDS, ROOM_KINDS } from "../base/readings/kind.ts";
-import { NAME_PATTERN } from "../base/readings/reading.ts";
-import { isRoomName, ROOM_NAME_LENGTH_MAX, ROOM_NAME_PATTERN } from "../base/text/room-name.ts";
-import type { Millis } from "../base/time/time.ts";
-import { SECOND_MS, WALL_MS_MAX } from "../base/time/time.ts";
+import type { Unit } from "#base/readings/kind";
+import { KIND_NAMES, KINDS, ROOM_KINDS } from "#base/readings/kind";
+import { NAME_PATTERN } from "#base/readings/reading";
+import { isRoomName, ROOM_NAME_LENGTH_MAX, ROOM_NAME_PATTERN } from "#base/text/room-name";
+import type { Millis } from "#base/time/time";
+import { SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 
 // Fields that several features share. The same schemas describe the API in `/openapi.json`, give
 // the types, and read answers in the command line. `metadata` describes a value but checks nothing.

@@ -1,5 +1,5 @@
 import type * as v from "valibot";
-import type { ProblemAudience } from "../base/problems/order.ts";
+import type { ProblemAudience } from "#base/problems/order";
 import type { FeatureContext } from "./feature.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type * as v from "valibot";
-import type { Result } from "../base/result.ts";
-import type { WriteRefusal } from "../base/service.ts";
+import type { Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
 import type { Caller, Need } from "./caller.ts";
 import type { FeatureContext } from "./feature.ts";
 

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { PROBLEM_AUDIENCES, SEVERITIES } from "../base/problems/order.ts";
-import { SUBJECT_KINDS } from "../base/problems/problem-types.ts";
+import { PROBLEM_AUDIENCES, SEVERITIES } from "#base/problems/order";
+import { SUBJECT_KINDS } from "#base/problems/problem-types";
 import { described, list, optionalField, word } from "./fields.ts";
 
 /** The document of a `Problem`. */

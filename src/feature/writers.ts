@@ -2,11 +2,11 @@
 // lists the administrators, and they make links. A key that is in none of these counts for nothing.
 
 import * as v from "valibot";
-import { type NodeId, parseNodeId } from "../base/id.ts";
-import { oncePer } from "../base/once-per.ts";
-import type { Replica } from "../mesh/protocol/replica/replica.ts";
-import { keyOfParts, nodeKey, ONLY, singleKey } from "../mesh/tables/keys.ts";
-import { type Author, register, type Writers } from "../mesh/tables/register.ts";
+import { type NodeId, parseNodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { keyOfParts, nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
+import { type Author, register, type Writers } from "#mesh/tables/register";
 
 /** All of them have to fit into the value of a register. */
 const ADMINISTRATORS_MAX = 20;

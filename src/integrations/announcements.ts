@@ -2,9 +2,9 @@
 // Pi compares the topics that were announced with the present, sends the difference, and writes the
 // new list of topics.
 
-import { utf8 } from "../base/bytes/bytes.ts";
-import type { NodeId } from "../base/id.ts";
-import type { Millis } from "../base/time/time.ts";
+import { utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
 import type { Content } from "./notifier.ts";
 import { RECORD_ID_MAX, REPLACED_MAX, TOPIC_BYTES_MAX, TOPICS_BYTES_MAX } from "./tables.ts";
 

@@ -1,9 +1,9 @@
-import { reasonOf } from "../base/http-request.ts";
-import { type Fault, fault } from "../base/problems/fault.ts";
-import type { Problem } from "../base/problems/problem.ts";
-import { LASTING_MS } from "../base/problems/problem-types.ts";
-import type { Service } from "../base/service.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
+import { reasonOf } from "#base/http-request";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { LASTING_MS } from "#base/problems/problem-types";
+import type { Service } from "#base/service";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { AlertNews } from "./alerts/alert-news.ts";
 import {
   announcerOf,

@@ -1,7 +1,7 @@
 import * as v from "valibot";
-import { ROOM_KINDS } from "../base/readings/kind.ts";
-import { typed } from "../base/settings/mistake.ts";
-import { list, mapping, name, oneOf, text, withDefault } from "../base/settings/schema-values.ts";
+import { ROOM_KINDS } from "#base/readings/kind";
+import { typed } from "#base/settings/mistake";
+import { list, mapping, name, oneOf, text, withDefault } from "#base/settings/schema-values";
 
 /** An item of `announce`: where to send announcements, and which ones. */
 export function announcement<const To extends string, const E extends v.ObjectEntries>(

@@ -1,5 +1,5 @@
-import { type HttpReply, type HttpRequest, reasonOf, request } from "../base/http-request.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
+import { type HttpReply, type HttpRequest, reasonOf, request } from "#base/http-request";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** The result of sending something to another system. */
 export type Delivery =

@@ -6,18 +6,18 @@
 // When that Pi dies, the next one takes over once the others have had no contact with it for 20 s.
 
 import * as v from "valibot";
-import type { Feature } from "../feature/feature.ts";
-import { list, textParameter } from "../feature/fields.ts";
-import { operation, Refused } from "../feature/operation.ts";
-import { alertsFeature } from "../office/alerts/feature.ts";
-import { askFeature } from "../office/ask/feature.ts";
-import { controlFeature } from "../office/control/feature.ts";
-import { nodesFeature } from "../office/nodes/feature.ts";
-import { reportFeature } from "../office/report/feature.ts";
-import { roomsFeature } from "../office/rooms/feature.ts";
-import { settingsFeature } from "../office/settings/feature.ts";
-import { statusFeature } from "../office/status/feature.ts";
-import { thermostatsFeature } from "../office/thermostats/feature.ts";
+import type { Feature } from "#feature/feature";
+import { list, textParameter } from "#feature/fields";
+import { operation, Refused } from "#feature/operation";
+import { alertsFeature } from "#office/alerts/feature";
+import { askFeature } from "#office/ask/feature";
+import { controlFeature } from "#office/control/feature";
+import { nodesFeature } from "#office/nodes/feature";
+import { reportFeature } from "#office/report/feature";
+import { roomsFeature } from "#office/rooms/feature";
+import { settingsFeature } from "#office/settings/feature";
+import { statusFeature } from "#office/status/feature";
+import { thermostatsFeature } from "#office/thermostats/feature";
 import { IntegrationsService } from "./load.ts";
 import * as schemas from "./schemas.ts";
 import { INTEGRATION_TABLES } from "./tables.ts";

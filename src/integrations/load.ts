@@ -1,10 +1,10 @@
-import { type Fault, fault } from "../base/problems/fault.ts";
-import type { Metric, Service } from "../base/service.ts";
-import { SECOND_MS } from "../base/time/time.ts";
-import type { OfficeSettings } from "../config/office-schema.ts";
-import type { FeatureContext } from "../feature/feature.ts";
-import type { SharedSettings } from "../office/settings/shared-settings.ts";
-import { currentSettings } from "../office/settings/tables.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Metric, Service } from "#base/service";
+import { SECOND_MS } from "#base/time/time";
+import type { OfficeSettings } from "#config/office-schema";
+import type { FeatureContext } from "#feature/feature";
+import type { SharedSettings } from "#office/settings/shared-settings";
+import { currentSettings } from "#office/settings/tables";
 import type { Announcer } from "./announcer.ts";
 import type { NodeServices } from "./context.ts";
 import type { Delivery } from "./delivery.ts";

@@ -1,18 +1,11 @@
 // When advice and the weekly report are due. Alerts are in `alerts/`.
 
-import { groupBy } from "../base/group-by.ts";
-import { LASTING_MS } from "../base/problems/problem-types.ts";
-import { hashOf } from "../base/text/room-name.ts";
-import {
-  CLOCK_SET_S,
-  DAY_MS,
-  HOUR_MS,
-  MINUTE_MS,
-  type Millis,
-  SECOND_MS,
-} from "../base/time/time.ts";
-import { localDate, localTime } from "../base/time/week.ts";
-import { officeWallMs } from "../office/nodes/office-clock.ts";
+import { groupBy } from "#base/group-by";
+import { LASTING_MS } from "#base/problems/problem-types";
+import { hashOf } from "#base/text/room-name";
+import { CLOCK_SET_S, DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { localDate, localTime } from "#base/time/week";
+import { officeWallMs } from "#office/nodes/office-clock";
 import { fitting, type NewsSource } from "./announcements.ts";
 import type { IntegrationContext } from "./context.ts";
 import { harmless, type Notifier } from "./notifier.ts";

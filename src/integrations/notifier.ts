@@ -1,7 +1,7 @@
-import { cutToBytes } from "../base/bytes/bytes.ts";
-import type { Kind } from "../base/readings/kind.ts";
-import { nameOfRoomKey } from "../base/text/room-name.ts";
-import { visibleText } from "../base/text/visible-text.ts";
+import { cutToBytes } from "#base/bytes/bytes";
+import type { Kind } from "#base/readings/kind";
+import { nameOfRoomKey } from "#base/text/room-name";
+import { visibleText } from "#base/text/visible-text";
 import type { Delivery } from "./delivery.ts";
 
 /** The content of a message. Only advice has a room and a kind. */

@@ -1,5 +1,5 @@
-import { type Clock, type Millis, SECOND_MS } from "../base/time/time.ts";
-import type { MeshStatus } from "../office/nodes/mesh-status.ts";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { MeshStatus } from "#office/nodes/mesh-status";
 
 /**
  * A new process first has to receive the records of other nodes. A guess: 8 nodes connect in 3.5 s

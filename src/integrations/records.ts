@@ -1,10 +1,10 @@
-import { toHex, utf8 } from "../base/bytes/bytes.ts";
-import type { NodeId } from "../base/id.ts";
-import type { Hash } from "../base/rendezvous.ts";
-import type { Millis } from "../base/time/time.ts";
-import type { NodeContext } from "../mesh/node-context.ts";
-import { ONLY } from "../mesh/tables/keys.ts";
-import { silentNodes } from "../office/nodes/contact.ts";
+import { toHex, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import type { Hash } from "#base/rendezvous";
+import type { Millis } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
+import { ONLY } from "#mesh/tables/keys";
+import { silentNodes } from "#office/nodes/contact";
 import type { AnnouncementRecord, RecordOfPi } from "./announcements.ts";
 import { announcedTable, answeredTable, systemsTable } from "./tables.ts";
 

@@ -1,6 +1,6 @@
-import type { Service } from "../base/service.ts";
-import { SECOND_MS } from "../base/time/time.ts";
-import type { OfficeSettings } from "../config/office-schema.ts";
+import type { Service } from "#base/service";
+import { SECOND_MS } from "#base/time/time";
+import type { OfficeSettings } from "#config/office-schema";
 import { Announcer, idsOf } from "./announcer.ts";
 import { Answerer } from "./chat/answerer.ts";
 import { replyTo } from "./chat/reply.ts";

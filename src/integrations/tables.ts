@@ -1,6 +1,6 @@
-import { many, optional, record, text, uint } from "../base/bytes/tlv.ts";
-import { singleKey, textKey } from "../mesh/tables/keys.ts";
-import { ownTable } from "../mesh/tables/own-table.ts";
+import { many, optional, record, text, uint } from "#base/bytes/tlv";
+import { singleKey, textKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
 
 // Pis share these tables, so that only one of them does each task. Ids are hashes, so the rows
 // contain no question or address.

@@ -3,7 +3,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { createMcpHandler, McpServer } from "@modelcontextprotocol/server";
 import { toStandardJsonSchema } from "@valibot/to-json-schema";
-import { Encoded } from "../feature/operation.ts";
+import { Encoded } from "#feature/operation";
 import type { CallerApi } from "./tool.ts";
 import { READING_TOOLS, WRITING_TOOLS } from "./tools.ts";
 

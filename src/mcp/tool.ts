@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import { utf8 } from "../base/bytes/bytes.ts";
-import type { Change } from "../base/change.ts";
-import { visibleJson } from "../base/text/visible-text.ts";
-import { described } from "../feature/fields.ts";
+import { utf8 } from "#base/bytes/bytes";
+import type { Change } from "#base/change";
+import { visibleJson } from "#base/text/visible-text";
+import { described } from "#feature/fields";
 
 /** 8 kB, less the message around a result. */
 const RESULT_BYTES_MAX = 7_600;

@@ -1,22 +1,22 @@
 // The tools for assistants. Each calls operations of the API, and keeps only what a model needs.
 
 import * as v from "valibot";
-import { groupBy } from "../base/group-by.ts";
-import { ROOM_KINDS } from "../base/readings/kind.ts";
-import { targetValue } from "../base/readings/target-value.ts";
-import { MINUTE_MS, SECOND_MS } from "../base/time/time.ts";
-import { described, list } from "../feature/fields.ts";
-import { alertSchema } from "../office/alerts/schemas.ts";
-import { type BookingsDocument, bookingsSchema } from "../office/calendars/schemas.ts";
-import { outputPath, switchChange } from "../office/control/changes.ts";
-import { type OutputDocument, outputSchema, switchableSchema } from "../office/control/schemas.ts";
-import { type HistoryDocument, historySchema } from "../office/history/schemas.ts";
-import { personSchema } from "../office/people/schemas.ts";
-import { reportSchema } from "../office/report/schemas.ts";
-import { findingSentences } from "../office/report/shared/findings.ts";
-import { targetChange } from "../office/rooms/changes.ts";
-import { type RoomDocument, roomSchema, roomTargetSchema } from "../office/rooms/schemas.ts";
-import { thermostatSchema } from "../office/thermostats/schemas.ts";
+import { groupBy } from "#base/group-by";
+import { ROOM_KINDS } from "#base/readings/kind";
+import { targetValue } from "#base/readings/target-value";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { described, list } from "#feature/fields";
+import { alertSchema } from "#office/alerts/schemas";
+import { type BookingsDocument, bookingsSchema } from "#office/calendars/schemas";
+import { outputPath, switchChange } from "#office/control/changes";
+import { type OutputDocument, outputSchema, switchableSchema } from "#office/control/schemas";
+import { type HistoryDocument, historySchema } from "#office/history/schemas";
+import { personSchema } from "#office/people/schemas";
+import { reportSchema } from "#office/report/schemas";
+import { findingSentences } from "#office/report/shared/findings";
+import { targetChange } from "#office/rooms/changes";
+import { type RoomDocument, roomSchema, roomTargetSchema } from "#office/rooms/schemas";
+import { thermostatSchema } from "#office/thermostats/schemas";
 import { type CallerApi, offset, optional, page, type Tool, tool } from "./tool.ts";
 
 const POINTS_MAX = 100;

@@ -1,9 +1,9 @@
-import { Counters } from "../base/counters.ts";
-import type { Address, NodeId } from "../base/id.ts";
-import type { Log } from "../base/log.ts";
-import type { Random } from "../base/random.ts";
-import type { Clock } from "../base/time/time.ts";
-import type { Timers } from "../base/time/timers.ts";
+import { Counters } from "#base/counters";
+import type { Address, NodeId } from "#base/id";
+import type { Log } from "#base/log";
+import type { Random } from "#base/random";
+import type { Clock } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { Discovery } from "./discovery/discovery-port.ts";
 import { MeshDriver } from "./driver.ts";
 import { type KeyRules, portsWith } from "./key-rules.ts";

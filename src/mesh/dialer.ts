@@ -1,4 +1,4 @@
-import { type Address, addressOf, type NodeId, splitAddress } from "../base/id.ts";
+import { type Address, addressOf, type NodeId, splitAddress } from "#base/id";
 import type { Peer } from "./protocol/overlay/messages.ts";
 
 /** Simultaneous dials; others wait. A guess for the speed of TLS on a Pi Zero. */

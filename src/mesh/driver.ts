@@ -1,10 +1,10 @@
-import type { Counters } from "../base/counters.ts";
-import type { Address, NodeId } from "../base/id.ts";
-import type { Log } from "../base/log.ts";
-import { fault } from "../base/problems/fault.ts";
-import { ok, type Result } from "../base/result.ts";
-import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
-import type { Timers } from "../base/time/timers.ts";
+import type { Counters } from "#base/counters";
+import type { Address, NodeId } from "#base/id";
+import type { Log } from "#base/log";
+import { fault } from "#base/problems/fault";
+import { ok, type Result } from "#base/result";
+import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { Dialer, reachableAddresses } from "./dialer.ts";
 import { DialBudget } from "./discovery/dial-budget.ts";
 import type { Discovery, Hint } from "./discovery/discovery-port.ts";

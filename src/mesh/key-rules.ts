@@ -1,5 +1,5 @@
-import type { NodeId } from "../base/id.ts";
-import type { Millis } from "../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
 import type { Replica, ReplicaPorts } from "./protocol/replica/replica.ts";
 import type { TableSet } from "./tables/table-set.ts";
 

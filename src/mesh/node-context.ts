@@ -1,9 +1,9 @@
-import type { Counters } from "../base/counters.ts";
-import type { NodeId } from "../base/id.ts";
-import type { Log } from "../base/log.ts";
-import type { Random } from "../base/random.ts";
-import type { Clock } from "../base/time/time.ts";
-import type { Timers } from "../base/time/timers.ts";
+import type { Counters } from "#base/counters";
+import type { NodeId } from "#base/id";
+import type { Log } from "#base/log";
+import type { Random } from "#base/random";
+import type { Clock } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { MeshDriver } from "./driver.ts";
 import type { Replica } from "./protocol/replica/replica.ts";
 

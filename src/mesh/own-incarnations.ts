@@ -1,7 +1,7 @@
-import type { NodeId } from "../base/id.ts";
-import type { Log } from "../base/log.ts";
-import { type Clock, type Millis, SECOND_MS } from "../base/time/time.ts";
-import type { Timers } from "../base/time/timers.ts";
+import type { NodeId } from "#base/id";
+import type { Log } from "#base/log";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { Entry } from "./protocol/replica/entry.ts";
 import {
   decodeIncarnationStart,

@@ -1,6 +1,6 @@
-import type { NodeId } from "../base/id.ts";
-import { ok, type Result } from "../base/result.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { ok, type Result } from "#base/result";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Peer } from "./protocol/overlay/messages.ts";
 import type { Entry } from "./protocol/replica/entry.ts";
 import type { EntryCodec } from "./protocol/replica/entry-codec.ts";

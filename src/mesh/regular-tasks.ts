@@ -1,4 +1,4 @@
-import { type Millis, SECOND_MS } from "../base/time/time.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
 
 interface Task {
   readonly spanMs: Millis;

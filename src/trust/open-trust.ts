@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { toHex } from "../base/bytes/bytes.ts";
-import type { Signer } from "../base/change.ts";
-import type { ProcessIdentity } from "../mesh/assemble.ts";
-import type { ReplicaPorts } from "../mesh/protocol/replica/replica.ts";
+import { toHex } from "#base/bytes/bytes";
+import type { Signer } from "#base/change";
+import type { ProcessIdentity } from "#mesh/assemble";
+import type { ReplicaPorts } from "#mesh/protocol/replica/replica";
 import { machineId } from "./keys/machine-id.ts";
 import { officeKey } from "./keys/office-key.ts";
 import { entryBytesIn } from "./members/entry-bytes.ts";

@@ -1,4 +1,4 @@
-import type { FeatureContext } from "../feature/feature.ts";
+import type { FeatureContext } from "#feature/feature";
 import type { Members } from "./members/members.ts";
 import type { OpenedTrust } from "./open-trust.ts";
 

@@ -9,8 +9,8 @@ import {
   CONNECTIONS_PER_ADDRESS_MAX,
   REQUESTS_BURST_MAX,
   REQUESTS_PER_SECOND,
-} from "../../src/api/auth/address-limits.ts";
-import { callerAt, Shares } from "../../src/api/auth/shares.ts";
+} from "#api/auth/address-limits";
+import { callerAt, Shares } from "#api/auth/shares";
 
 function limitsAt() {
   let nowMs = 0;

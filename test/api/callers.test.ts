@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { base64urlnopad } from "@scure/base";
-import { bearerFor } from "../../src/api/client/bearer.ts";
-import type { Link } from "../../src/feature/writers.ts";
-import { accessFeature } from "../../src/office/access/feature.ts";
+import { bearerFor } from "#api/client/bearer";
+import type { Link } from "#feature/writers";
+import { accessFeature } from "#office/access/feature";
 import { simSigner } from "../simulator/trust.ts";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";

@@ -3,7 +3,7 @@ import { execFile, spawnSync } from "node:child_process";
 import test from "node:test";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
-import { placeChange } from "../../src/office/rooms/changes.ts";
+import { placeChange } from "#office/rooms/changes";
 import { AS_ADMINISTRATOR, ask, raw, serve } from "../support/api-harness.ts";
 
 const features = String(spawnSync("curl", ["--version"]).stdout);

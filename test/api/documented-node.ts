@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { keyOfSeed } from "../../src/api/client/keys.ts";
-import { ownerSocket } from "../../src/api/http/owner-socket.ts";
-import { keptRootSeed } from "../../src/trust/keys/root-key-file.ts";
+import { keyOfSeed } from "#api/client/keys";
+import { ownerSocket } from "#api/http/owner-socket";
+import { keptRootSeed } from "#trust/keys/root-key-file";
 import { RealOffice } from "../support/real-office.ts";
 
 /** A node with everything that the examples in docs/http.md name. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { instant, seconds } from "../../src/feature/fields.ts";
-import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
-import { readingDocument, roomDocument } from "../../src/office/rooms/schemas.ts";
-import type { SelfDocument } from "../../src/office/status/schemas.ts";
+import { instant, seconds } from "#feature/fields";
+import type { MeshDocument } from "#office/nodes/schemas";
+import { readingDocument, roomDocument } from "#office/rooms/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import { idOf, reading, WALL_MS } from "../support/api-fake-office.ts";
 import { MemoryOffice } from "../support/memory-office.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { checkSetting, problemsText } from "../../src/office/settings/resolve.ts";
+import { checkSetting, problemsText } from "#office/settings/resolve";
 import { ask, assertProblem, serve } from "../support/api-harness.ts";
 
 const mistakeIn = (key: string, item: string) => problemsText(checkSetting(key, [item]).problems);

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { ApiServer } from "../../src/api/server.ts";
-import { reportFeature } from "../../src/office/report/feature.ts";
+import { ApiServer } from "#api/server";
+import { reportFeature } from "#office/report/feature";
 import {
   ask,
   assertProblem,

@@ -4,7 +4,7 @@ import { request } from "node:https";
 import { join } from "node:path";
 import test from "node:test";
 import { base64urlnopad } from "@scure/base";
-import { keptRootSeed } from "../../src/trust/keys/root-key-file.ts";
+import { keptRootSeed } from "#trust/keys/root-key-file";
 import { assertFailed, folder, run, start, writeConfig } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";

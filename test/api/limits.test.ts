@@ -4,11 +4,8 @@ import { connect, type Socket } from "node:net";
 import { networkInterfaces } from "node:os";
 import test from "node:test";
 import WebSocket from "ws";
-import {
-  CONNECTIONS_PER_ADDRESS_MAX,
-  REQUESTS_BURST_MAX,
-} from "../../src/api/auth/address-limits.ts";
-import { LIVE_SOCKETS_MAX } from "../../src/api/live/live.ts";
+import { CONNECTIONS_PER_ADDRESS_MAX, REQUESTS_BURST_MAX } from "#api/auth/address-limits";
+import { LIVE_SOCKETS_MAX } from "#api/live/live";
 import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 

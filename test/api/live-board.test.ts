@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { LiveBoard } from "../../src/api/live/live-board.ts";
-import { fault } from "../../src/base/problems/fault.ts";
-import type { ProblemAudience } from "../../src/base/problems/order.ts";
-import { problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
-import type { LiveChange } from "../../src/dashboard/connection/live-messages.ts";
+import { LiveBoard } from "#api/live/live-board";
+import { fault } from "#base/problems/fault";
+import type { ProblemAudience } from "#base/problems/order";
+import { problemOf, THE_OFFICE } from "#base/problems/problem";
+import type { LiveChange } from "#dashboard/connection/live-messages";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { systemClock } from "../support/api-harness.ts";
 

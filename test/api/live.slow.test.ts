@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import test from "node:test";
-import { COALESCE_MS, LIVE_SOCKETS_MAX } from "../../src/api/live/live.ts";
+import { COALESCE_MS, LIVE_SOCKETS_MAX } from "#api/live/live";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { ask, LiveReader, serveFake, systemClock } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { metricsText } from "../../src/api/metrics.ts";
-import { networkFeature } from "../../src/office/network/feature.ts";
-import { peopleFeature } from "../../src/office/people/feature.ts";
-import { readingMetrics } from "../../src/office/rooms/metrics.ts";
+import { metricsText } from "#api/metrics";
+import { networkFeature } from "#office/network/feature";
+import { peopleFeature } from "#office/people/feature";
+import { readingMetrics } from "#office/rooms/metrics";
 import { idOf, reading } from "../support/api-fake-office.ts";
 import { ask, serve } from "../support/api-harness.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { openApi } from "../../src/api/openapi.ts";
-import { FEATURES } from "../../src/daemon/features.ts";
+import { openApi } from "#api/openapi";
+import { FEATURES } from "#daemon/features";
 
 interface Operation {
   readonly tags: readonly string[];

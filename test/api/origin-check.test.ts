@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { isCrossSite, isLoopback, isOwnHost, parseHost } from "../../src/api/auth/origin-check.ts";
-import { OwnNamesReader, searchDomains } from "../../src/api/http/own-names.ts";
-import { canonicalAddress } from "../../src/base/ip.ts";
+import { isCrossSite, isLoopback, isOwnHost, parseHost } from "#api/auth/origin-check";
+import { OwnNamesReader, searchDomains } from "#api/http/own-names";
+import { canonicalAddress } from "#base/ip";
 import { ManualClock } from "../support/manual-time.ts";
 
 const OWN = {

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
-import { nodesFeature } from "../../src/office/nodes/feature.ts";
-import { nodeTable } from "../../src/office/nodes/tables.ts";
-import { pictureChanges, placeChange } from "../../src/office/rooms/changes.ts";
+import { nodesFeature } from "#office/nodes/feature";
+import { nodeTable } from "#office/nodes/tables";
+import { pictureChanges, placeChange } from "#office/rooms/changes";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
 import test, { type TestContext } from "node:test";
-import { AddressLimits, REQUESTS_BURST_MAX } from "../../src/api/auth/address-limits.ts";
-import { Authorizer, markAsRoot } from "../../src/api/auth/authorize.ts";
-import { addressToCount } from "../../src/api/auth/origin-check.ts";
-import { networkFeature } from "../../src/office/network/feature.ts";
+import { AddressLimits, REQUESTS_BURST_MAX } from "#api/auth/address-limits";
+import { Authorizer, markAsRoot } from "#api/auth/authorize";
+import { addressToCount } from "#api/auth/origin-check";
+import { networkFeature } from "#office/network/feature";
 import { kitchenPi, optionsOf } from "../support/api-harness.ts";
 
 const LAPTOP = "192.168.1.20";

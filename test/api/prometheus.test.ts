@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { scrapeTargets } from "../../src/office/nodes/operations.ts";
+import { scrapeTargets } from "#office/nodes/operations";
 import { idOf, node } from "../support/api-fake-office.ts";
 import { ask, assertProblem, serve } from "../support/api-harness.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { FEATURES } from "../../src/daemon/features.ts";
-import type { operation } from "../../src/feature/operation.ts";
-import { roomsFeature } from "../../src/office/rooms/feature.ts";
+import { FEATURES } from "#daemon/features";
+import type { operation } from "#feature/operation";
+import { roomsFeature } from "#office/rooms/feature";
 import { ask, assertProblem, kitchenPi, serve } from "../support/api-harness.ts";
 
 const JSON_TYPE = { "content-type": "application/json" };

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { callOperation } from "../../src/api/call.ts";
-import { FEATURES } from "../../src/daemon/features.ts";
-import type { Caller } from "../../src/feature/caller.ts";
-import type { FeatureContext } from "../../src/feature/feature.ts";
+import { callOperation } from "#api/call";
+import { FEATURES } from "#daemon/features";
+import type { Caller } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
 
 test("every operation refuses an unknown query parameter before it runs", async () => {
   const operations = FEATURES.flatMap((feature) => feature.operations ?? []);

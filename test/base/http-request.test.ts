@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
-import { request } from "../../src/base/http-request.ts";
+import { request } from "#base/http-request";
 
 const OK = "HTTP/1.0 200 OK\r\n";
 const get = (url: string) => request({ method: "GET", url });

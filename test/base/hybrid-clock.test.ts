@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { compareStamps, HybridClock } from "../../src/base/time/hlc.ts";
+import { compareStamps, HybridClock } from "#base/time/hlc";
 
 const NOW = Date.UTC(2026, 11, 18, 12);
 const HOUR_MS = 3_600_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { canonicalAddress, isInSubnet } from "../../src/base/ip.ts";
+import { canonicalAddress, isInSubnet } from "#base/ip";
 
 test("a zone with any name is ignored", () => {
   assert.equal(isInSubnet("fe80::1%br-lan", "fe80::/10"), true);

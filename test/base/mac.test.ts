@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isPrivateMac, parseMac } from "../../src/base/mac.ts";
-import { wordsOf } from "../../src/base/text/words.ts";
+import { isPrivateMac, parseMac } from "#base/mac";
+import { wordsOf } from "#base/text/words";
 
 const MAC = "02:bb:00:00:0a:01";
 

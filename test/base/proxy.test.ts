@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { proxyFor } from "../../src/base/network/proxy.ts";
+import { proxyFor } from "#base/network/proxy";
 
 const PROXY = "http://proxy.example:3128";
 

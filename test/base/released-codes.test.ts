@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { keyOfSecret, keyOfSeed, linkUrl } from "../../src/api/client/keys.ts";
-import { parseNodeId } from "../../src/base/id.ts";
-import { err, ok } from "../../src/base/result.ts";
-import { recoveryKeyText, recoverySeed } from "../../src/office/access/shared/recovery-key.ts";
-import { decodeJoinCode, encodeJoinCode, tagOf } from "../../src/trust/members/join-code.ts";
+import { keyOfSecret, keyOfSeed, linkUrl } from "#api/client/keys";
+import { parseNodeId } from "#base/id";
+import { err, ok } from "#base/result";
+import { recoveryKeyText, recoverySeed } from "#office/access/shared/recovery-key";
+import { decodeJoinCode, encodeJoinCode, tagOf } from "#trust/members/join-code";
 
 const SEED = Uint8Array.from({ length: 32 }, (_, at) => 255 - 7 * at);
 const KEY = keyOfSeed(SEED);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import type { NodeId } from "../../src/base/id.ts";
-import { rendezvous } from "../../src/base/rendezvous.ts";
+import type { NodeId } from "#base/id";
+import { rendezvous } from "#base/rendezvous";
 
 test("kept weights give the order of the whole hashes, and each node is hashed once", () => {
   const nodes = Array.from({ length: 50 }, (_, at) => `node-${at}` as NodeId);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { compareVersions } from "../../src/base/text/version.ts";
+import { compareVersions } from "#base/text/version";
 
 test("versions are in the order of dpkg", () => {
   const ordered = ["0.3", "0.3.0~rc1", "0.3.0", "0.3.0a", "0.3.0+9", "0.3.0+10", "0.3.0.1", "0.10"];

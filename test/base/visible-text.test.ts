@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import {
-  visibleDocument,
-  visibleJson,
-  visibleLines,
-  visibleText,
-} from "../../src/base/text/visible-text.ts";
+import { visibleDocument, visibleJson, visibleLines, visibleText } from "#base/text/visible-text";
 
 const ESC = "\u001b";
 

@@ -1,14 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { DAY_MS, HOUR_MS } from "../../src/base/time/time.ts";
-import {
-  dayPartOf,
-  endOfDay,
-  localTime,
-  type Week,
-  workingPeriod,
-} from "../../src/base/time/week.ts";
+import { DAY_MS, HOUR_MS } from "#base/time/time";
+import { dayPartOf, endOfDay, localTime, type Week, workingPeriod } from "#base/time/week";
 
 // The expected times agree with Python's zoneinfo.
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { blocks, squeezed } from "../../src/cli/chart.ts";
+import { blocks, squeezed } from "#cli/chart";
 
 test("columns grow in eighths of a cell, a gap is a dot", () => {
   assert.deepEqual(blocks([0, 1, undefined, 2, 4], 2), ["   ▁█", "▁▅·██"]);

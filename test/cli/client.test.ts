@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { newKey } from "../../src/api/client/keys.ts";
-import { NodeClient } from "../../src/cli/client.ts";
+import { newKey } from "#api/client/keys";
+import { NodeClient } from "#cli/client";
 import { fakeNode } from "../support/cli-harness.ts";
 
 test("a Pi can't name another office once a command has its key", async (context) => {

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { DAY_MS, HOUR_MS } from "../../src/base/time/time.ts";
-import type { HistoryDocument } from "../../src/office/history/schemas.ts";
-import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
+import { DAY_MS, HOUR_MS } from "#base/time/time";
+import type { HistoryDocument } from "#office/history/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { run, start } from "../support/cli-harness.ts";
 import { until } from "../support/until.ts";
 

@@ -4,8 +4,8 @@ import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
-import { fault } from "../../src/base/problems/fault.ts";
-import { problemOf } from "../../src/base/problems/problem.ts";
+import { fault } from "#base/problems/fault";
+import { problemOf } from "#base/problems/problem";
 import {
   fakeNode,
   folder,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Command } from "commander";
-import type { CliDeps } from "../../src/cli/deps.ts";
-import { createProgram } from "../../src/cli/program.ts";
+import type { CliDeps } from "#cli/deps";
+import { createProgram } from "#cli/program";
 
 /** Option names, variables and keys of the configuration may have these words. */
 const FORBIDDEN =

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { fault } from "../../src/base/problems/fault.ts";
-import { problemOf } from "../../src/base/problems/problem.ts";
-import { hintsFor } from "../../src/cli/hints.ts";
-import { problemList } from "../../src/cli/problem-line.ts";
+import { fault } from "#base/problems/fault";
+import { problemOf } from "#base/problems/problem";
+import { hintsFor } from "#cli/hints";
+import { problemList } from "#cli/problem-line";
 
 const CLONE = "/home/ana/w/bin/watercooler.js";
 const JOIN = "run sudo watercooler join CODE";

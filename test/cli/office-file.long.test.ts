@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { stringify } from "yaml";
-import type { DeviceDocument } from "../../src/office/devices/schemas.ts";
+import type { DeviceDocument } from "#office/devices/schemas";
 import { start } from "../support/cli-harness.ts";
 import { RealOffice } from "../support/real-office.ts";
 

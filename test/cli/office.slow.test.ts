@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { type WebSocket, WebSocketServer } from "ws";
-import { fault } from "../../src/base/problems/fault.ts";
-import { problemOf } from "../../src/base/problems/problem.ts";
+import { fault } from "#base/problems/fault";
+import { problemOf } from "#base/problems/problem";
 import {
   type Answers,
   assertFailed,

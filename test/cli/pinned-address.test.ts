@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
-import { NodeClient } from "../../src/cli/client.ts";
-import { PinnedAddress } from "../../src/cli/pinned-address.ts";
+import { NodeClient } from "#cli/client";
+import { PinnedAddress } from "#cli/pinned-address";
 
 test("a command stays with one Pi of the office's name, until that is lost", async (context) => {
   let lost = "";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { assertFailed, start } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";

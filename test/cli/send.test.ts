@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import test from "node:test";
-import { ApiError, unreachable } from "../../src/cli/client.ts";
-import { parseLine, type SentReading } from "../../src/cli/commands/send/line.ts";
-import { ReadingStream } from "../../src/cli/commands/send/stream.ts";
+import { ApiError, unreachable } from "#cli/client";
+import { parseLine, type SentReading } from "#cli/commands/send/line";
+import { ReadingStream } from "#cli/commands/send/stream";
 
 const START_MS = Date.UTC(2026, 11, 1);
 const LAB = { room: "lab", kind: "count" };

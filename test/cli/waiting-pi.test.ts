@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { apiClient } from "../../src/cli/connect.ts";
-import type { CliDeps } from "../../src/cli/deps.ts";
-import { endWaiting, noteWaiting } from "../../src/trust/joining/waiting-file.ts";
+import { apiClient } from "#cli/connect";
+import type { CliDeps } from "#cli/deps";
+import { endWaiting, noteWaiting } from "#trust/joining/waiting-file";
 
 test("a command says that the Pi waits for a code, as long as it does", async (context) => {
   const data = mkdtempSync(join(tmpdir(), "waiting-"));

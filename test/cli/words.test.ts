@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { unreachable } from "../../src/cli/client.ts";
-import { ago, bytes, localTime, quantity, whyText } from "../../src/cli/format.ts";
-import { nodeUrl } from "../../src/cli/node-url.ts";
-import { type Terminal, table, terminalOf } from "../../src/cli/table.ts";
+import { unreachable } from "#cli/client";
+import { ago, bytes, localTime, quantity, whyText } from "#cli/format";
+import { nodeUrl } from "#cli/node-url";
+import { type Terminal, table, terminalOf } from "#cli/table";
 
 test("a host, host:port or URL gives the base URL of an API", () => {
   const cases = [

@@ -7,12 +7,12 @@ import { join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
-import { nearest } from "../../src/base/text/nearest.ts";
-import { parseDuration } from "../../src/base/time/duration.ts";
-import { checkConfig } from "../../src/config/check.ts";
-import { completeConfig, nameOf } from "../../src/config/config.ts";
-import { jsonSchema } from "../../src/config/json-schema.ts";
-import { loadConfig } from "../../src/config/load.ts";
+import { nearest } from "#base/text/nearest";
+import { parseDuration } from "#base/time/duration";
+import { checkConfig } from "#config/check";
+import { completeConfig, nameOf } from "#config/config";
+import { jsonSchema } from "#config/json-schema";
+import { loadConfig } from "#config/load";
 
 const AROUND = { env: {}, hostname: "Pi 3.local", homedir: "/home/pi" };
 const EXAMPLE = fileURLToPath(new URL("../../../../watercooler.example.yaml", import.meta.url));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
-import type { RoomDocument, RoomTargetDocument } from "../../src/office/rooms/schemas.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../support/memory-office.ts";
 
 const TARGET = "/v1/targets/lab/temperature";

@@ -4,22 +4,19 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { WebSocket } from "ws";
-import { routesOf } from "../../src/api/http/router.ts";
-import { metricsText } from "../../src/api/metrics.ts";
-import { addressOf } from "../../src/base/id.ts";
-import { SeededRandom } from "../../src/base/random.ts";
-import { SECOND_MS } from "../../src/base/time/time.ts";
-import { tables } from "../../src/daemon/features.ts";
-import { Refused } from "../../src/feature/operation.ts";
-import {
-  encodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../src/mesh/protocol/replica/incarnation-start.ts";
-import { decodeWrite, encodeSigned, writeRecord } from "../../src/mesh/tables/register-write.ts";
-import type { ToWrite } from "../../src/mesh/tables/table.ts";
-import { roomChange } from "../../src/office/rooms/changes.ts";
-import { targetTable } from "../../src/office/rooms/tables.ts";
-import { READY_RULES } from "../../src/office/settings/shared/ready-rules.ts";
+import { routesOf } from "#api/http/router";
+import { metricsText } from "#api/metrics";
+import { addressOf } from "#base/id";
+import { SeededRandom } from "#base/random";
+import { SECOND_MS } from "#base/time/time";
+import { tables } from "#daemon/features";
+import { Refused } from "#feature/operation";
+import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import { decodeWrite, encodeSigned, writeRecord } from "#mesh/tables/register-write";
+import type { ToWrite } from "#mesh/tables/table";
+import { roomChange } from "#office/rooms/changes";
+import { targetTable } from "#office/rooms/tables";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { simHash, simRemoval } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { MeshMember } from "../support/mesh-member.ts";

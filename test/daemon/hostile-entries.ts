@@ -2,23 +2,23 @@
 // values. Each own table needs a row here. Others get their register's example, or random bytes.
 
 import assert from "node:assert/strict";
-import { keyOfNodeId, type NodeId } from "../../src/base/id.ts";
-import { fault } from "../../src/base/problems/fault.ts";
-import { recordOfFault } from "../../src/base/problems/fault-record.ts";
-import type { SeededRandom } from "../../src/base/random.ts";
-import { KIND_NAMES } from "../../src/base/readings/kind.ts";
-import { THERMOSTAT_MODES } from "../../src/base/readings/thermostat.ts";
-import { isMapping } from "../../src/base/settings/values.ts";
-import { SCHEMA_BY_KEY } from "../../src/config/office-schema.ts";
-import { tables } from "../../src/daemon/features.ts";
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../src/mesh/protocol/replica/entry.ts";
-import { OwnTable } from "../../src/mesh/tables/own-table.ts";
-import { Register } from "../../src/mesh/tables/register.ts";
-import { writeRecord } from "../../src/mesh/tables/register-write.ts";
-import type { ToWrite } from "../../src/mesh/tables/table.ts";
-import { decide } from "../../src/office/control/decide.ts";
-import { receiptOf } from "../../src/office/control/receipt.ts";
-import { idOfFind } from "../../src/office/devices/finds.ts";
+import { keyOfNodeId, type NodeId } from "#base/id";
+import { fault } from "#base/problems/fault";
+import { recordOfFault } from "#base/problems/fault-record";
+import type { SeededRandom } from "#base/random";
+import { KIND_NAMES } from "#base/readings/kind";
+import { THERMOSTAT_MODES } from "#base/readings/thermostat";
+import { isMapping } from "#base/settings/values";
+import { SCHEMA_BY_KEY } from "#config/office-schema";
+import { tables } from "#daemon/features";
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import { OwnTable } from "#mesh/tables/own-table";
+import { Register } from "#mesh/tables/register";
+import { writeRecord } from "#mesh/tables/register-write";
+import type { ToWrite } from "#mesh/tables/table";
+import { decide } from "#office/control/decide";
+import { receiptOf } from "#office/control/receipt";
+import { idOfFind } from "#office/devices/finds";
 
 export const MAC = "3c:22:fb:01:02:03";
 const HIGHEST = Number.MAX_SAFE_INTEGER;

@@ -3,16 +3,16 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { signChange } from "../../src/api/client/changes.ts";
-import { toHex } from "../../src/base/bytes/bytes.ts";
-import type { SignedChange, Signer } from "../../src/base/change.ts";
-import { isRemoval } from "../../src/base/change.ts";
-import { SeededRandom } from "../../src/base/random.ts";
-import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
-import { tables } from "../../src/daemon/features.ts";
-import type { AnyRegister } from "../../src/mesh/tables/register.ts";
-import { encodeSigned, writeRecord } from "../../src/mesh/tables/register-write.ts";
-import { targetTable } from "../../src/office/rooms/tables.ts";
+import { signChange } from "#api/client/changes";
+import { toHex } from "#base/bytes/bytes";
+import type { SignedChange, Signer } from "#base/change";
+import { isRemoval } from "#base/change";
+import { SeededRandom } from "#base/random";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { tables } from "#daemon/features";
+import type { AnyRegister } from "#mesh/tables/register";
+import { encodeSigned, writeRecord } from "#mesh/tables/register-write";
+import { targetTable } from "#office/rooms/tables";
 import { SIM_RECOVERY_KEY, simSign, simSigner } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { signAt, simSigning } from "../support/office-site.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import test from "node:test";
-import { tables } from "../../src/daemon/features.ts";
+import { tables } from "#daemon/features";
 import { OLIVIA } from "../support/administrator.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
+import type { TargetDocument } from "#office/rooms/schemas";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { tempFolder } from "./backup/backup-files.ts";

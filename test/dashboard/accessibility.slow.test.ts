@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { english } from "../../src/dashboard/texts/english.ts";
+import { english } from "#dashboard/texts/english";
 import { serveFake } from "../support/api-harness.ts";
 import { card, launch, openView, PHONE, skip, waitForText } from "./chromium.ts";
 import { wavyChart } from "./fake-history.ts";

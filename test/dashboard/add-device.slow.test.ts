@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import test, { after, before } from "node:test";
 import type { Page } from "playwright-core";
-import type { DeviceDocument, DeviceSettings } from "../../src/office/devices/schemas.ts";
+import type { DeviceDocument, DeviceSettings } from "#office/devices/schemas";
 import { GuideOffice, guideOfficeMissing, type Tab } from "../support/guide-office.ts";
 import type { Host } from "../support/lan.ts";
 import { LanPlug } from "../support/lan-plug.ts";

@@ -1,7 +1,7 @@
-import { fault } from "../../src/base/problems/fault.ts";
-import { HOUR_MS } from "../../src/base/time/time.ts";
-import type { BookingsDocument } from "../../src/office/calendars/schemas.ts";
-import type { RoomView } from "../../src/office/rooms/views.ts";
+import { fault } from "#base/problems/fault";
+import { HOUR_MS } from "#base/time/time";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import type { RoomView } from "#office/rooms/views";
 import { FakeOffice, reading } from "../support/api-fake-office.ts";
 import { roomProblem } from "./fake-problems.ts";
 

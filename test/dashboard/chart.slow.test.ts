@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { HistoryQuery } from "../../src/office/history/charts.ts";
-import type { TargetView } from "../../src/office/rooms/views.ts";
+import type { HistoryQuery } from "#office/history/charts";
+import type { TargetView } from "#office/rooms/views";
 import { serveFake } from "../support/api-harness.ts";
 import { launch, skip } from "./chromium.ts";
 import { wavyRooms } from "./fake-history.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { newKey } from "../../src/api/client/keys.ts";
-import type { AccessDocument } from "../../src/office/access/schemas.ts";
-import { pictureChanges } from "../../src/office/rooms/changes.ts";
+import { newKey } from "#api/client/keys";
+import type { AccessDocument } from "#office/access/schemas";
+import { pictureChanges } from "#office/rooms/changes";
 import { run } from "../support/cli-harness.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";

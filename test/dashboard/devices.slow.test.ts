@@ -4,10 +4,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { promisify } from "node:util";
-import type { DeviceDocument, DeviceSettings } from "../../src/office/devices/schemas.ts";
-import type { RoomDocument } from "../../src/office/rooms/schemas.ts";
-import type { SelfDocument } from "../../src/office/status/schemas.ts";
-import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
+import type { DeviceDocument, DeviceSettings } from "#office/devices/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { SelfDocument } from "#office/status/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { english } from "../../src/dashboard/texts/english.ts";
-import { portuguese } from "../../src/dashboard/texts/portuguese.ts";
-import { answerQuestion } from "../../src/office/ask/ask.ts";
+import { english } from "#dashboard/texts/english";
+import { portuguese } from "#dashboard/texts/portuguese";
+import { answerQuestion } from "#office/ask/ask";
 import { OFFICE } from "../office/ask/office.ts";
 
 test("the Pi understands each question that the search offers", async () => {

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import test from "node:test";
-import { calendarChange } from "../../src/office/calendars/changes.ts";
-import { removalChanges } from "../../src/office/devices/changes.ts";
-import { modeChange } from "../../src/office/thermostats/changes.ts";
+import { calendarChange } from "#office/calendars/changes";
+import { removalChanges } from "#office/devices/changes";
+import { modeChange } from "#office/thermostats/changes";
 import { ALL_HOURS } from "../office/report/ask-report.ts";
 import type { DeviceLists } from "../support/devices.ts";
 import { GuideOffice, guideOfficeMissing } from "../support/guide-office.ts";

@@ -1,5 +1,5 @@
-import type { HistoryQuery } from "../../src/office/history/charts.ts";
-import type { History } from "../../src/office/history/history.ts";
+import type { HistoryQuery } from "#office/history/charts";
+import type { History } from "#office/history/history";
 
 /** A history whose values swing between 19.8 and 22.2. */
 export async function wavyChart(ask: HistoryQuery) {

@@ -1,4 +1,4 @@
-import type { HostDocument } from "../../src/office/network/schemas.ts";
+import type { HostDocument } from "#office/network/schemas";
 
 /** A host that is here. `number` (1 to 65,535) is the end of its IP and MAC address. */
 export function host(number: number, over: Partial<HostDocument> = {}): HostDocument {

@@ -1,6 +1,6 @@
-import type { Fault } from "../../src/base/problems/fault.ts";
-import { type Problem, problemOf } from "../../src/base/problems/problem.ts";
-import { nameOfRoomKey } from "../../src/base/text/room-name.ts";
+import type { Fault } from "#base/problems/fault";
+import { type Problem, problemOf } from "#base/problems/problem";
+import { nameOfRoomKey } from "#base/text/room-name";
 
 /** A problem of a room, for the list of a `FakeOffice`. */
 export function roomProblem(room: string, found: Fault, cause?: Problem): Problem {

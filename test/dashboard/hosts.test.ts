@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { findHosts, isUnknownDevice, sortedHosts } from "../../src/dashboard/people/hosts.ts";
-import { english } from "../../src/dashboard/texts/english.ts";
+import { findHosts, isUnknownDevice, sortedHosts } from "#dashboard/people/hosts";
+import { english } from "#dashboard/texts/english";
 import { host } from "./fake-hosts.ts";
 
 const HOSTS = [

@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { makeLink } from "../../src/api/client/access.ts";
-import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
-import { generateKeyPem, identityFromPem } from "../../src/trust/keys/identity.ts";
-import { enrol } from "../../src/trust/members/enrol.ts";
+import { makeLink } from "#api/client/access";
+import type { TargetDocument } from "#office/rooms/schemas";
+import { generateKeyPem, identityFromPem } from "#trust/keys/identity";
+import { enrol } from "#trust/members/enrol";
 import { holderOf } from "../support/administrator.ts";
 import { BOX } from "../support/devices.ts";
 import { freePorts, NodeProcess } from "../support/node-process.ts";

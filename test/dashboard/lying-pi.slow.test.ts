@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { newKey } from "../../src/api/client/keys.ts";
-import { phoneChange } from "../../src/office/people/changes.ts";
-import type { SelfDocument } from "../../src/office/status/schemas.ts";
+import { newKey } from "#api/client/keys";
+import { phoneChange } from "#office/people/changes";
+import type { SelfDocument } from "#office/status/schemas";
 import { KeyHolder, OLIVIA } from "../support/administrator.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";

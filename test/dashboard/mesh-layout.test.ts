@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { RING_PIS_MAX, ringLayout, workingLinks } from "../../src/dashboard/mesh/mesh-layout.ts";
+import { RING_PIS_MAX, ringLayout, workingLinks } from "#dashboard/mesh/mesh-layout";
 
 test("each Pi has a seat of its own on the ring, and a cell of its own for its label", () => {
   for (let count = 0; count <= RING_PIS_MAX; count += 1) {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test, { after, before, type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
-import { fault } from "../../src/base/problems/fault.ts";
-import { problemOf } from "../../src/base/problems/problem.ts";
-import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
+import { fault } from "#base/problems/fault";
+import { problemOf } from "#base/problems/problem";
+import type { MeshDocument } from "#office/nodes/schemas";
 import { idOf, node } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import { accessibilityIssues, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";

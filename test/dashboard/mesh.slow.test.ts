@@ -5,16 +5,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { after, before, type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
-import { keyOfPassword } from "../../src/api/client/passwords.ts";
-import { DEMO_OWNER } from "../../src/demo/schemas.ts";
-import { deviceChange } from "../../src/office/devices/changes.ts";
-import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
-import { placeChange, targetChange } from "../../src/office/rooms/changes.ts";
-import type {
-  PlanDocument,
-  RoomDocument,
-  RoomTargetDocument,
-} from "../../src/office/rooms/schemas.ts";
+import { keyOfPassword } from "#api/client/passwords";
+import { DEMO_OWNER } from "#demo/schemas";
+import { deviceChange } from "#office/devices/changes";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import { placeChange, targetChange } from "#office/rooms/changes";
+import type { PlanDocument, RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { KeyHolder } from "../support/administrator.ts";
 import { freePorts } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { type FreeRoom, nearestRoom } from "../../src/dashboard/screens/nearest-room.ts";
-import { roomDocument } from "../../src/office/rooms/schemas.ts";
+import { type FreeRoom, nearestRoom } from "#dashboard/screens/nearest-room";
+import { roomDocument } from "#office/rooms/schemas";
 
 const PLACES = { here: { x: 0, y: 0 }, near: { x: 0, y: 0.3 }, far: { x: 0.3, y: 0 } };
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import type { HostDocument, SubnetDocument } from "../../src/office/network/schemas.ts";
-import type { RegistrationDocument } from "../../src/office/people/schemas.ts";
+import type { HostDocument, SubnetDocument } from "#office/network/schemas";
+import type { RegistrationDocument } from "#office/people/schemas";
 import { FakeOffice } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import {

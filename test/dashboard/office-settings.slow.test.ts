@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
-import type { Values } from "../../src/base/settings/values.ts";
-import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
+import type { Values } from "#base/settings/values";
+import type { SettingsDocument } from "#office/settings/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { HistoryQuery } from "../../src/office/history/charts.ts";
+import type { HistoryQuery } from "#office/history/charts";
 import { serveFake } from "../support/api-harness.ts";
 import { launch, skip } from "./chromium.ts";
 import { sixRoomOffice, staticDir } from "./six-rooms.ts";

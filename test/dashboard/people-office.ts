@@ -1,8 +1,8 @@
 import type { TestContext } from "node:test";
 import type { Browser } from "playwright-core";
-import { ownersByMac } from "../../src/office/network/owners.ts";
-import { phoneChange } from "../../src/office/people/changes.ts";
-import { peopleFeature } from "../../src/office/people/feature.ts";
+import { ownersByMac } from "#office/network/owners";
+import { phoneChange } from "#office/people/changes";
+import { peopleFeature } from "#office/people/feature";
 import { AS_ADMINISTRATOR, kitchenPi, serve } from "../support/api-harness.ts";
 import { openPage, staticDir } from "./six-rooms.ts";
 

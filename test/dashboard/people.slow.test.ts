@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Page } from "playwright-core";
-import { phoneChange } from "../../src/office/people/changes.ts";
-import type { PersonDocument } from "../../src/office/people/schemas.ts";
+import { phoneChange } from "#office/people/changes";
+import type { PersonDocument } from "#office/people/schemas";
 import { FakeOffice } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import { RealOffice } from "../support/real-office.ts";

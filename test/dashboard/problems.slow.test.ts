@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test, { after, before, type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
-import { fault } from "../../src/base/problems/fault.ts";
-import type { ProblemAudience } from "../../src/base/problems/order.ts";
-import { type Problem, problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
-import { PROBLEM_TYPES } from "../../src/base/problems/problem-types.ts";
-import { problemTitle } from "../../src/office/alerts/shared/title.ts";
-import { problemAt } from "../../src/office/nodes/problems.ts";
+import { fault } from "#base/problems/fault";
+import type { ProblemAudience } from "#base/problems/order";
+import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
+import { PROBLEM_TYPES } from "#base/problems/problem-types";
+import { problemTitle } from "#office/alerts/shared/title";
+import { problemAt } from "#office/nodes/problems";
 import { FakeOffice, node } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import {

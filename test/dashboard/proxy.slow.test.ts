@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { keyOfPassword } from "../../src/api/client/passwords.ts";
-import type { TargetDocument } from "../../src/office/rooms/schemas.ts";
+import { keyOfPassword } from "#api/client/passwords";
+import type { TargetDocument } from "#office/rooms/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { RealOffice } from "../support/real-office.ts";

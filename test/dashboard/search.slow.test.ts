@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { fault } from "../../src/base/problems/fault.ts";
-import type { NodeView } from "../../src/office/nodes/nodes.ts";
-import { problemAt } from "../../src/office/nodes/problems.ts";
-import type { PersonDocument } from "../../src/office/people/schemas.ts";
-import type { RoomView } from "../../src/office/rooms/views.ts";
+import { fault } from "#base/problems/fault";
+import type { NodeView } from "#office/nodes/nodes";
+import { problemAt } from "#office/nodes/problems";
+import type { PersonDocument } from "#office/people/schemas";
+import type { RoomView } from "#office/rooms/views";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import {

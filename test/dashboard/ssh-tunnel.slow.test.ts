@@ -5,7 +5,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { keyOfPassword } from "../../src/api/client/passwords.ts";
+import { keyOfPassword } from "#api/client/passwords";
 import { OWNER } from "../support/guide-office.ts";
 import { keepPackage, skipWithoutDpkg } from "../support/kept-package.ts";
 import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";

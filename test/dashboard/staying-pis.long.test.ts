@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { keyOfPassword } from "../../src/api/client/passwords.ts";
+import { keyOfPassword } from "#api/client/passwords";
 import { RealOffice } from "../support/real-office.ts";
 import { addPi, agree, joinWith } from "../trust/joining-nodes.ts";
 import { accessibilityIssues, launch, PHONE, screenshot, skip } from "./chromium.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Page } from "playwright-core";
-import type { Clock } from "../../src/base/time/time.ts";
-import type { HistoryQuery } from "../../src/office/history/charts.ts";
+import type { Clock } from "#base/time/time";
+import type { HistoryQuery } from "#office/history/charts";
 import { FakeOffice, node, reading } from "../support/api-fake-office.ts";
 import { serveFake, WAIT_MS_MAX } from "../support/api-harness.ts";
 import { underLoad } from "../support/until.ts";

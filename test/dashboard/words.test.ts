@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import test from "node:test";
-import { officeJsonSchema } from "../../src/config/json-schema.ts";
-import { updatesEnglish } from "../../src/dashboard/texts/updates-english.ts";
-import { UPDATE_REASONS } from "../../src/office/updates/updater-status.ts";
+import { officeJsonSchema } from "#config/json-schema";
+import { updatesEnglish } from "#dashboard/texts/updates-english";
+import { UPDATE_REASONS } from "#office/updates/updater-status";
 
 const TEXTS = new URL("../../../../src/dashboard/texts/", import.meta.url);
 /** The page says Pi, office, administrator, link and join code instead. */

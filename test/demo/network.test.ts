@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS } from "../../src/base/time/time.ts";
-import { DemoNetworks, PHONES } from "../../src/demo/network.ts";
+import { HOUR_MS } from "#base/time/time";
+import { DemoNetworks, PHONES } from "#demo/network";
 
 test("the demo's phones answer while their owners are in the office", async () => {
   const startMs = new Date(2026, 10, 23).getTime();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
-import { demoParameters } from "../../src/demo/small-views.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { demoParameters } from "#demo/small-views";
 import { World } from "../simulator/world.ts";
 
 const PIS = 5;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { readCsv } from "../../src/demo/recording/csv.ts";
-import type { RecordedRow } from "../../src/demo/recording/rows.ts";
-import { daysToShift, shifted } from "../../src/demo/recording/shift.ts";
-import { dateFormsOf, parseTime } from "../../src/demo/recording/times.ts";
-import { tracksOf, valueAt } from "../../src/demo/recording/tracks.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { readCsv } from "#demo/recording/csv";
+import type { RecordedRow } from "#demo/recording/rows";
+import { daysToShift, shifted } from "#demo/recording/shift";
+import { dateFormsOf, parseTime } from "#demo/recording/times";
+import { tracksOf, valueAt } from "#demo/recording/tracks";
 
 const HEADER = "time,room,kind,value,unit\n";
 const GOOD = "2026-01-05 09:00,lab,temperature,21,degC\n";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "../../src/demo/habits.ts";
-import { DemoRoom, OfficeDay } from "../../src/demo/office-day.ts";
-import { PastOutput } from "../../src/demo/past-outputs.ts";
-import { discomfortOf, limitsOf } from "../../src/office/thermostats/comfort.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "#demo/habits";
+import { DemoRoom, OfficeDay } from "#demo/office-day";
+import { PastOutput } from "#demo/past-outputs";
+import { discomfortOf, limitsOf } from "#office/thermostats/comfort";
 
 /** Lisbon changes its clocks in the week of these tests. */
 const ZONES = ["UTC", "Europe/Lisbon", "America/Los_Angeles", "Asia/Kathmandu", "Pacific/Auckland"];

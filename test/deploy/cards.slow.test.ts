@@ -5,7 +5,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { parse } from "yaml";
-import { checkConfig } from "../../src/config/check.ts";
+import { checkConfig } from "#config/check";
 import { cardMaker, EXAMPLE_TABLE, JOIN_CODE } from "./card-maker.ts";
 
 interface UserData {

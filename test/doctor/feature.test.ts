@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS } from "../../src/base/time/time.ts";
-import { Doctor, doctorFeature } from "../../src/doctor/feature.ts";
-import { type Finding, failure, fine, warning } from "../../src/doctor/finding.ts";
-import type { Feature } from "../../src/feature/feature.ts";
-import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
-import { nodesFeature } from "../../src/office/nodes/feature.ts";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { Doctor, doctorFeature } from "#doctor/feature";
+import { type Finding, failure, fine, warning } from "#doctor/finding";
+import type { Feature } from "#feature/feature";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { nodesFeature } from "#office/nodes/feature";
 import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { sentencesOf } from "../support/problems.ts";
 

@@ -3,16 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { checkService } from "../../src/cli/doctor/service.ts";
-import type { Finding } from "../../src/doctor/finding.ts";
-import {
-  checkBluetooth,
-  checkClock,
-  checkI2c,
-  checkWifi,
-  machineChecks,
-} from "../../src/doctor/machine.ts";
-import type { RunProgram } from "../../src/doctor/run-program.ts";
+import { checkService } from "#cli/doctor/service";
+import type { Finding } from "#doctor/finding";
+import { checkBluetooth, checkClock, checkI2c, checkWifi, machineChecks } from "#doctor/machine";
+import type { RunProgram } from "#doctor/run-program";
 import { MemoryFiles } from "../support/stand-ins/sysfs.ts";
 
 /** Programs with fixed output, found by the start of the command line. Others are missing. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { checkPower, type SupplyState, SupplyWatch } from "../../src/doctor/power.ts";
+import { checkPower, type SupplyState, SupplyWatch } from "#doctor/power";
 import { MemoryFiles } from "../support/stand-ins/sysfs.ts";
 
 const VOLTAGE = "/sys/class/hwmon/hwmon3";

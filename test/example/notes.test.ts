@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { keyRules, tables } from "../../src/daemon/features.ts";
-import { TableSet } from "../../src/mesh/tables/table-set.ts";
+import { keyRules, tables } from "#daemon/features";
+import { TableSet } from "#mesh/tables/table-set";
 import { simSigner } from "../simulator/trust.ts";
 import { LiveReader, serve } from "../support/api-harness.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
@@ -26,12 +26,10 @@ async function officeWithNotes(context: TestContext) {
   return { office, lab, kitchen };
 }
 
-test("the README shows the example's files, with the imports of a folder in src/office", () => {
+test("the README shows the example's files", () => {
   const folder = join(ROOT, "test/example/notes");
   const files = readdirSync(folder).map((name) => {
-    const code = readFileSync(join(folder, name), "utf8")
-      .replaceAll('"../../../src/office/', '"../')
-      .replaceAll('"../../../src/', '"../../');
+    const code = readFileSync(join(folder, name), "utf8");
     return [`office/notes/${name}`, code] as const;
   });
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { type Fault, fault } from "../../src/base/problems/fault.ts";
-import { type Problem, problemOf, THE_OFFICE } from "../../src/base/problems/problem.ts";
-import { PROBLEM_TYPES, rulesOf } from "../../src/base/problems/problem-types.ts";
-import { problemSentence } from "../../src/base/problems/sentence.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../src/base/time/time.ts";
-import { AlertNews } from "../../src/integrations/alerts/alert-news.ts";
-import type { IntegrationContext } from "../../src/integrations/context.ts";
-import { harmless, type Notifier } from "../../src/integrations/notifier.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
+import { PROBLEM_TYPES, rulesOf } from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { AlertNews } from "#integrations/alerts/alert-news";
+import type { IntegrationContext } from "#integrations/context";
+import { harmless, type Notifier } from "#integrations/notifier";
 
 const STEP_MS = 10 * SECOND_MS;
 const ROOMS = [

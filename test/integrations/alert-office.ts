@@ -1,5 +1,5 @@
 import type { TestContext } from "node:test";
-import { MINUTE_MS } from "../../src/base/time/time.ts";
+import { MINUTE_MS } from "#base/time/time";
 import { meshOf, type Node } from "./chat-office.ts";
 
 export const LOST = "lost contact: check its power and network";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { fault } from "../../src/base/problems/fault.ts";
-import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
-import { deliveryOf } from "../../src/integrations/delivery.ts";
+import { fault } from "#base/problems/fault";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deliveryOf } from "#integrations/delivery";
 import { ADDRESS } from "../office/control/plug-office.ts";
 import { LOST, named, officeOf } from "./alert-office.ts";
 

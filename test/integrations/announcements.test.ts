@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import type { NodeId } from "../../src/base/id.ts";
+import type { NodeId } from "#base/id";
 import {
   announcerOf,
   currentRecords,
@@ -9,9 +9,9 @@ import {
   type RecordOfPi,
   recordAfter,
   toldTopics,
-} from "../../src/integrations/announcements.ts";
-import { announcedTable, REPLACED_MAX } from "../../src/integrations/tables.ts";
-import { VALUE_BYTES_MAX } from "../../src/mesh/protocol/replica/entry.ts";
+} from "#integrations/announcements";
+import { announcedTable, REPLACED_MAX } from "#integrations/tables";
+import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import { idOf } from "../support/api-fake-office.ts";
 
 const ALL = [1, 2, 3, 4].map(idOf).sort();

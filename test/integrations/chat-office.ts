@@ -1,8 +1,8 @@
 import type { TestContext } from "node:test";
-import { integrationsFeature } from "../../src/integrations/feature.ts";
-import { CHAT_MODULES } from "../../src/integrations/start.ts";
-import type { Advised } from "../../src/office/control/advice.ts";
-import { controlFeature } from "../../src/office/control/feature.ts";
+import { integrationsFeature } from "#integrations/feature";
+import { CHAT_MODULES } from "#integrations/start";
+import type { Advised } from "#office/control/advice";
+import { controlFeature } from "#office/control/feature";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { StandInService } from "./stand-in-service.ts";
 

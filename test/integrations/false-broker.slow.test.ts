@@ -5,9 +5,9 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { brokerOpener } from "../../src/integrations/home-assistant/broker.ts";
-import type { MqttSettings } from "../../src/integrations/home-assistant/settings.ts";
-import { BrokerConnection } from "../../src/integrations/mqtt/mqtt.ts";
+import { brokerOpener } from "#integrations/home-assistant/broker";
+import type { MqttSettings } from "#integrations/home-assistant/settings";
+import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { until } from "../support/until.ts";
 
 /** Packets of MQTT 5, for sizes below 128. */

@@ -1,24 +1,20 @@
 import { createHash } from "node:crypto";
-import { Counters } from "../../src/base/counters.ts";
-import type { NodeId } from "../../src/base/id.ts";
-import { silentLog } from "../../src/base/log.ts";
-import { type Kind, unitOf } from "../../src/base/readings/kind.ts";
-import { rendezvous } from "../../src/base/rendezvous.ts";
-import { ok } from "../../src/base/result.ts";
-import type { ChangeListener } from "../../src/feature/feature.ts";
-import type { IntegrationContext } from "../../src/integrations/context.ts";
-import { Bridge } from "../../src/integrations/home-assistant/bridge.ts";
-import type {
-  BrokerEvents,
-  BrokerWill,
-  OpenBroker,
-} from "../../src/integrations/home-assistant/broker.ts";
-import type { MqttSettings } from "../../src/integrations/home-assistant/settings.ts";
-import { Readiness } from "../../src/integrations/readiness.ts";
-import type { SwitchWish } from "../../src/office/control/changes.ts";
-import type { OutputView } from "../../src/office/control/output-views.ts";
-import type { ReadingView, RoomView } from "../../src/office/rooms/views.ts";
-import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
+import { Counters } from "#base/counters";
+import type { NodeId } from "#base/id";
+import { silentLog } from "#base/log";
+import { type Kind, unitOf } from "#base/readings/kind";
+import { rendezvous } from "#base/rendezvous";
+import { ok } from "#base/result";
+import type { ChangeListener } from "#feature/feature";
+import type { IntegrationContext } from "#integrations/context";
+import { Bridge } from "#integrations/home-assistant/bridge";
+import type { BrokerEvents, BrokerWill, OpenBroker } from "#integrations/home-assistant/broker";
+import type { MqttSettings } from "#integrations/home-assistant/settings";
+import { Readiness } from "#integrations/readiness";
+import type { SwitchWish } from "#office/control/changes";
+import type { OutputView } from "#office/control/output-views";
+import type { ReadingView, RoomView } from "#office/rooms/views";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { ManualClock, ManualTimers } from "../support/manual-time.ts";
 
 export const ROOM_TOPIC = "watercooler/room/kitchen";

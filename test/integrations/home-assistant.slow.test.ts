@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { MqttClient } from "mqtt";
-import type { ConnectionDocument } from "../../src/integrations/schemas.ts";
+import type { ConnectionDocument } from "#integrations/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
 import { type ThreeRooms, threeRooms } from "../support/three-rooms.ts";
 import { assertWithin, until } from "../support/until.ts";

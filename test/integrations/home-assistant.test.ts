@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { NodeId } from "../../src/base/id.ts";
-import { Topics } from "../../src/integrations/home-assistant/topics.ts";
-import type { OutputView } from "../../src/office/control/output-views.ts";
-import type { RoomView } from "../../src/office/rooms/views.ts";
-import type { ThermostatDocument } from "../../src/office/thermostats/schemas.ts";
+import type { NodeId } from "#base/id";
+import { Topics } from "#integrations/home-assistant/topics";
+import type { OutputView } from "#office/control/output-views";
+import type { RoomView } from "#office/rooms/views";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { Rig, ROOM_TOPIC, reading, SET_TOPIC } from "./home-assistant-rig.ts";
 import { discoveryIn } from "./home-assistant-schema.ts";
 

@@ -4,16 +4,16 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import test, { type TestContext } from "node:test";
-import { fault } from "../../src/base/problems/fault.ts";
-import { create } from "../../src/integrations/chat/mattermost/mattermost.ts";
-import type { MattermostSettings } from "../../src/integrations/chat/mattermost/settings.ts";
-import { replyTo, withoutMentions } from "../../src/integrations/chat/reply.ts";
-import type { IntegrationContext } from "../../src/integrations/context.ts";
-import { deliveryOf, pauseMs, requestedPauseMs } from "../../src/integrations/delivery.ts";
-import { harmless, textOf } from "../../src/integrations/notifier.ts";
-import { askFeature } from "../../src/office/ask/feature.ts";
-import { phoneChange } from "../../src/office/people/changes.ts";
-import { settingsFeature } from "../../src/office/settings/feature.ts";
+import { fault } from "#base/problems/fault";
+import { create } from "#integrations/chat/mattermost/mattermost";
+import type { MattermostSettings } from "#integrations/chat/mattermost/settings";
+import { replyTo, withoutMentions } from "#integrations/chat/reply";
+import type { IntegrationContext } from "#integrations/context";
+import { deliveryOf, pauseMs, requestedPauseMs } from "#integrations/delivery";
+import { harmless, textOf } from "#integrations/notifier";
+import { askFeature } from "#office/ask/feature";
+import { phoneChange } from "#office/people/changes";
+import { settingsFeature } from "#office/settings/feature";
 import { kitchenPi } from "../support/api-harness.ts";
 
 /** Answers chat questions in an office with one person in it. */

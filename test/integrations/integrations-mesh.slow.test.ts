@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { Delivery } from "../../src/integrations/delivery.ts";
-import { announcedTable, answeredTable } from "../../src/integrations/tables.ts";
-import type { Advised } from "../../src/office/control/advice.ts";
+import type { Delivery } from "#integrations/delivery";
+import { announcedTable, answeredTable } from "#integrations/tables";
+import type { Advised } from "#office/control/advice";
 import type { MemoryOffice } from "../support/memory-office.ts";
 import { meshOf, type Node } from "./chat-office.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import type { ConnectionDocument } from "../../src/integrations/schemas.ts";
+import type { ConnectionDocument } from "#integrations/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
 import { threeRooms } from "../support/three-rooms.ts";
 import { until } from "../support/until.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { MINUTE_MS } from "../../src/base/time/time.ts";
+import { MINUTE_MS } from "#base/time/time";
 import { meshOf } from "./chat-office.ts";
 
 /** Some Pis, with the announcer, go off in the course of a minute, and come back in another. */

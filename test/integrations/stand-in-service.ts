@@ -1,6 +1,6 @@
-import type { ChatQuestion, ChatService, Post } from "../../src/integrations/chat/service.ts";
-import { DELIVERED, type Delivery } from "../../src/integrations/delivery.ts";
-import type { ConnectionDocument } from "../../src/integrations/schemas.ts";
+import type { ChatQuestion, ChatService, Post } from "#integrations/chat/service";
+import { DELIVERED, type Delivery } from "#integrations/delivery";
+import type { ConnectionDocument } from "#integrations/schemas";
 
 type Outcome = Delivery | "hangs";
 

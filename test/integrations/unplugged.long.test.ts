@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
 import test from "node:test";
-import { MINUTE_MS } from "../../src/base/time/time.ts";
-import type { SelfDocument } from "../../src/office/status/schemas.ts";
+import { MINUTE_MS } from "#base/time/time";
+import type { SelfDocument } from "#office/status/schemas";
 import { GuideOffice, guideOfficeMissing } from "../support/guide-office.ts";
 import type { Host } from "../support/lan.ts";
 import { until } from "../support/until.ts";

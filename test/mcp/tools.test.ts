@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { base64urlnopad } from "@scure/base";
-import { MINUTE_MS } from "../../src/base/time/time.ts";
-import { page } from "../../src/mcp/tool.ts";
-import { READING_TOOLS } from "../../src/mcp/tools.ts";
-import { calendarsFeature } from "../../src/office/calendars/feature.ts";
-import { phoneChange } from "../../src/office/people/changes.ts";
-import { roomsFeature } from "../../src/office/rooms/feature.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { page } from "#mcp/tool";
+import { READING_TOOLS } from "#mcp/tools";
+import { calendarsFeature } from "#office/calendars/feature";
+import { phoneChange } from "#office/people/changes";
+import { roomsFeature } from "#office/rooms/feature";
 import { simSigner } from "../simulator/trust.ts";
 import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
 import { MemoryOffice } from "../support/memory-office.ts";

@@ -3,10 +3,10 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import SQLite from "better-sqlite3";
-import { toHex } from "../../src/base/bytes/bytes.ts";
-import type { NodeId } from "../../src/base/id.ts";
-import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica/entry-codec.ts";
-import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
+import { toHex } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import type { MeshDocument } from "#office/nodes/schemas";
 import {
   agree,
   ClonedOffice,

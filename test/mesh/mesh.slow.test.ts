@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import type { HostDocument } from "../../src/office/network/schemas.ts";
-import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
-import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
+import type { HostDocument } from "#office/network/schemas";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { fakeTimeMissing, type Host, Lan, lanMissing } from "../support/lan.ts";
 import { until } from "../support/until.ts";
 

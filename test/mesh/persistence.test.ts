@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { equalBytes } from "../../src/base/bytes/bytes.ts";
-import { MINUTE_MS } from "../../src/base/time/time.ts";
-import { OTHERS_FLUSH_MS, SELDOM_FLUSH_MS } from "../../src/mesh/persistence.ts";
-import { sampleTable } from "../../src/office/devices/tables.ts";
-import { subnetTable } from "../../src/office/network/tables.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import { MINUTE_MS } from "#base/time/time";
+import { OTHERS_FLUSH_MS, SELDOM_FLUSH_MS } from "#mesh/persistence";
+import { sampleTable } from "#office/devices/tables";
+import { subnetTable } from "#office/network/tables";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 
 const KEY = sampleTable.entryKey("climate");

@@ -1,12 +1,12 @@
-import { concatBytes, equalBytes, toHex, utf8 } from "../../src/base/bytes/bytes.ts";
-import { type NodeId, nodeIdOfKey } from "../../src/base/id.ts";
-import { SeededRandom } from "../../src/base/random.ts";
-import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
-import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica/entry-codec.ts";
-import type { HeldEntry } from "../../src/mesh/protocol/replica/origin-state.ts";
-import { type JoinOutcome, Replica } from "../../src/mesh/protocol/replica/replica.ts";
-import { deltasFor, vectorOf } from "../../src/mesh/protocol/replica/sync.ts";
-import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
+import { concatBytes, equalBytes, toHex, utf8 } from "#base/bytes/bytes";
+import { type NodeId, nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
+import { type JoinOutcome, Replica } from "#mesh/protocol/replica/replica";
+import { deltasFor, vectorOf } from "#mesh/protocol/replica/sync";
+import { EntryWriter } from "#mesh/protocol/replica/writer";
 import { simHash, simSign } from "../simulator/trust.ts";
 
 export const codec = createEntryCodec(new IdentityTable());

@@ -1,4 +1,4 @@
-import { type Millis, SECOND_MS } from "../../src/base/time/time.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { MemoryStore } from "../support/stand-ins/memory-store.ts";
 import type { Fault } from "./fault.ts";
 import { sendForged } from "./forgery.ts";

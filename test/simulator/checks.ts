@@ -1,17 +1,12 @@
-import { equalBytes, toHex } from "../../src/base/bytes/bytes.ts";
-import { type NodeId, shortId } from "../../src/base/id.ts";
-import { HLC_DRIFT_MS_MAX } from "../../src/base/time/hlc.ts";
-import { type Millis, SECOND_MS } from "../../src/base/time/time.ts";
-import type { Message } from "../../src/mesh/protocol/overlay/messages.ts";
-import type { OverlayParameters } from "../../src/mesh/protocol/overlay/parameters.ts";
-import { TTL_MAX } from "../../src/mesh/protocol/overlay/parameters.ts";
-import {
-  compareDots,
-  type Dot,
-  type Entry,
-  writeOf,
-} from "../../src/mesh/protocol/replica/entry.ts";
-import type { MergedWrites } from "../../src/mesh/protocol/replica/merged-writes.ts";
+import { equalBytes, toHex } from "#base/bytes/bytes";
+import { type NodeId, shortId } from "#base/id";
+import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { Message } from "#mesh/protocol/overlay/messages";
+import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
+import { TTL_MAX } from "#mesh/protocol/overlay/parameters";
+import { compareDots, type Dot, type Entry, writeOf } from "#mesh/protocol/replica/entry";
+import type { MergedWrites } from "#mesh/protocol/replica/merged-writes";
 import { components, type Graph, oneSided } from "./graph.ts";
 import type { SimHost, SimProcess } from "./host.ts";
 import { Violation } from "./violation.ts";

@@ -1,5 +1,5 @@
-import { type Clock, type Millis, SECOND_MS } from "../../src/base/time/time.ts";
-import type { Timers } from "../../src/base/time/timers.ts";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { Scheduler } from "./scheduler.ts";
 
 /** Wall-clock time at the start of a simulation, for a correct clock. */

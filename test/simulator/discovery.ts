@@ -1,8 +1,8 @@
-import { addressOf } from "../../src/base/id.ts";
-import type { Random } from "../../src/base/random.ts";
-import { jittered, sample } from "../../src/base/random.ts";
-import { SECOND_MS } from "../../src/base/time/time.ts";
-import type { Discovery, Hint } from "../../src/mesh/discovery/discovery-port.ts";
+import { addressOf } from "#base/id";
+import type { Random } from "#base/random";
+import { jittered, sample } from "#base/random";
+import { SECOND_MS } from "#base/time/time";
+import type { Discovery, Hint } from "#mesh/discovery/discovery-port";
 import type { Network } from "./network.ts";
 import { MESH_PORT, type SimTransport } from "./transport.ts";
 

@@ -1,4 +1,4 @@
-import type { Millis } from "../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 
 /**
  * A fault and its start in virtual time. `host` is a host's number. Each fault ends by itself, so

@@ -1,11 +1,8 @@
-import { utf8 } from "../../src/base/bytes/bytes.ts";
-import type { NodeId } from "../../src/base/id.ts";
-import { nodeIdOfKey } from "../../src/base/id.ts";
-import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
-import {
-  encodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../src/mesh/protocol/replica/incarnation-start.ts";
+import { utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { nodeIdOfKey } from "#base/id";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { entryCodec, realCodec } from "./frames.ts";
 import type { SimHost } from "./host.ts";
 import { keyOfName, simSign } from "./trust.ts";

@@ -1,14 +1,14 @@
-import { ByteWriter } from "../../src/base/bytes/byte-stream.ts";
-import { concatBytes } from "../../src/base/bytes/bytes.ts";
-import { ok, type Result } from "../../src/base/result.ts";
+import { ByteWriter } from "#base/bytes/byte-stream";
+import { concatBytes } from "#base/bytes/bytes";
+import { ok, type Result } from "#base/result";
 import {
   createFrameCodec,
   type DecodeFailure,
   type FrameCodec,
   WIRE_VERSION,
-} from "../../src/mesh/protocol/overlay/codec.ts";
-import type { Message } from "../../src/mesh/protocol/overlay/messages.ts";
-import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica/entry-codec.ts";
+} from "#mesh/protocol/overlay/codec";
+import type { Message } from "#mesh/protocol/overlay/messages";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 
 const table = new IdentityTable();
 

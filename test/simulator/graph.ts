@@ -1,4 +1,4 @@
-import type { NodeId } from "../../src/base/id.ts";
+import type { NodeId } from "#base/id";
 
 /** The neighbours of each node. */
 export type Graph = ReadonlyMap<NodeId, readonly NodeId[]>;

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../src/base/id.ts";
-import type { Initiator, LinkFailure } from "../../src/mesh/links/port.ts";
+import type { NodeId } from "#base/id";
+import type { Initiator, LinkFailure } from "#mesh/links/port";
 
 /** The process that owns a link. */
 export interface LinkOwner {

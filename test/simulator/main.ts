@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
-import { wholeNumber } from "../../src/cli/options.ts";
+import { wholeNumber } from "#cli/options";
 import type { SimOptions, SimPorts } from "./ports.ts";
 import { simulate } from "./simulate.ts";
 

@@ -1,8 +1,8 @@
-import type { Address, NodeId } from "../../src/base/id.ts";
-import type { Random } from "../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../src/base/time/time.ts";
-import type { LinkFailure } from "../../src/mesh/links/port.ts";
-import type { Message } from "../../src/mesh/protocol/overlay/messages.ts";
+import type { Address, NodeId } from "#base/id";
+import type { Random } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { LinkFailure } from "#mesh/links/port";
+import type { Message } from "#mesh/protocol/overlay/messages";
 import { messageOf } from "./frames.ts";
 import { type Endpoint, LinkEnd } from "./link-end.ts";
 import type { Scheduler } from "./scheduler.ts";

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../src/base/id.ts";
+import type { NodeId } from "#base/id";
 import type { SimHost } from "./host.ts";
 
 interface KeyHistory {

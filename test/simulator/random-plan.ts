@@ -1,6 +1,6 @@
-import { pick, randomInt, type SeededRandom, sample } from "../../src/base/random.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../src/base/time/time.ts";
-import type { OverlayParameters } from "../../src/mesh/protocol/overlay/parameters.ts";
+import { pick, randomInt, type SeededRandom, sample } from "#base/random";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import type { Fault, FaultType } from "./fault.ts";
 import type { Framing } from "./frames.ts";
 import type { CutFrames } from "./network.ts";

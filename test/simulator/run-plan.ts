@@ -1,5 +1,5 @@
-import { randomInt, SeededRandom } from "../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../src/base/time/time.ts";
+import { randomInt, SeededRandom } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { scheduleFault } from "./apply-fault.ts";
 import type { SimHost } from "./host.ts";
 import { NORMAL_CONDITIONS } from "./network.ts";

@@ -1,5 +1,5 @@
-import type { Millis } from "../../src/base/time/time.ts";
-import type { Timers } from "../../src/base/time/timers.ts";
+import type { Millis } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 
 interface Due {
   readonly atMs: Millis;

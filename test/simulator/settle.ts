@@ -1,8 +1,8 @@
-import { equalBytes, toHex } from "../../src/base/bytes/bytes.ts";
-import { MINUTE_MS, type Millis } from "../../src/base/time/time.ts";
-import { INCARNATION_KEY } from "../../src/mesh/protocol/replica/incarnation-start.ts";
-import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
-import { DELETED_KEYS_MAX } from "../../src/mesh/protocol/replica/writer.ts";
+import { equalBytes, toHex } from "#base/bytes/bytes";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import { Replica } from "#mesh/protocol/replica/replica";
+import { DELETED_KEYS_MAX } from "#mesh/protocol/replica/writer";
 import { whyUnsettled } from "./checks.ts";
 import { STARTED_WALL_MS } from "./clock.ts";
 import { entryCodec } from "./frames.ts";

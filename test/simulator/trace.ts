@@ -1,5 +1,5 @@
-import { toHex } from "../../src/base/bytes/bytes.ts";
-import type { Millis } from "../../src/base/time/time.ts";
+import { toHex } from "#base/bytes/bytes";
+import type { Millis } from "#base/time/time";
 
 const FNV_PRIME = 0x01000193;
 

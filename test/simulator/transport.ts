@@ -1,11 +1,6 @@
-import { type Address, addressOf, type NodeId } from "../../src/base/id.ts";
-import type {
-  LinkEvent,
-  LinkFailure,
-  LinkStats,
-  LinkTransport,
-} from "../../src/mesh/links/port.ts";
-import { WIRE_VERSION } from "../../src/mesh/protocol/overlay/codec.ts";
+import { type Address, addressOf, type NodeId } from "#base/id";
+import type { LinkEvent, LinkFailure, LinkStats, LinkTransport } from "#mesh/links/port";
+import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import type { Endpoint, LinkEnd, LinkOwner } from "./link-end.ts";
 import type { Network } from "./network.ts";
 import { SIM_CREDENTIAL } from "./trust.ts";

@@ -1,11 +1,11 @@
-import { signChange } from "../../src/api/client/changes.ts";
-import { equalBytes, utf8 } from "../../src/base/bytes/bytes.ts";
-import type { Signer } from "../../src/base/change.ts";
-import { type NodeId, nodeIdOfKey } from "../../src/base/id.ts";
-import type { ReplicaPorts } from "../../src/mesh/protocol/replica/replica.ts";
-import { encodeSigned, orderRecord } from "../../src/mesh/tables/register-write.ts";
-import { endingChange } from "../../src/trust/members/changes.ts";
-import { removals } from "../../src/trust/members/tables.ts";
+import { signChange } from "#api/client/changes";
+import { equalBytes, utf8 } from "#base/bytes/bytes";
+import type { Signer } from "#base/change";
+import { type NodeId, nodeIdOfKey } from "#base/id";
+import type { ReplicaPorts } from "#mesh/protocol/replica/replica";
+import { encodeSigned, orderRecord } from "#mesh/tables/register-write";
+import { endingChange } from "#trust/members/changes";
+import { removals } from "#trust/members/tables";
 
 // Hashes and signatures for the simulation: fast and deterministic, but not secure.
 

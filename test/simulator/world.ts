@@ -1,11 +1,8 @@
-import type { NodeId } from "../../src/base/id.ts";
-import { SeededRandom } from "../../src/base/random.ts";
-import type { Millis } from "../../src/base/time/time.ts";
-import type { KeyRules } from "../../src/mesh/key-rules.ts";
-import {
-  DEFAULT_PARAMETERS,
-  type OverlayParameters,
-} from "../../src/mesh/protocol/overlay/parameters.ts";
+import type { NodeId } from "#base/id";
+import { SeededRandom } from "#base/random";
+import type { Millis } from "#base/time/time";
+import type { KeyRules } from "#mesh/key-rules";
+import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import { CHECK_MS, Checks } from "./checks.ts";
 import { SimClock } from "./clock.ts";
 import type { SimLan } from "./discovery.ts";

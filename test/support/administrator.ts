@@ -1,15 +1,15 @@
 import { createPrivateKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { Agent, fetch as fetchWith } from "undici";
-import { change, type Session } from "../../src/api/client/access.ts";
-import { bearerFor } from "../../src/api/client/bearer.ts";
-import { type Key, keyOfSeed } from "../../src/api/client/keys.ts";
-import { ownerSocket } from "../../src/api/http/owner-socket.ts";
-import type { Change } from "../../src/base/change.ts";
-import type { NodeId } from "../../src/base/id.ts";
-import type { AccessDocument } from "../../src/office/access/schemas.ts";
-import type { Identity } from "../../src/trust/keys/identity.ts";
-import { keptRootSeed } from "../../src/trust/keys/root-key-file.ts";
+import { change, type Session } from "#api/client/access";
+import { bearerFor } from "#api/client/bearer";
+import { type Key, keyOfSeed } from "#api/client/keys";
+import { ownerSocket } from "#api/http/owner-socket";
+import type { Change } from "#base/change";
+import type { NodeId } from "#base/id";
+import type { AccessDocument } from "#office/access/schemas";
+import type { Identity } from "#trust/keys/identity";
+import { keptRootSeed } from "#trust/keys/root-key-file";
 
 /** A refusal of a Pi. */
 export class HttpError extends Error {

@@ -1,8 +1,8 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { AlertDocument } from "../../src/office/alerts/schemas.ts";
-import type { MeshDocument } from "../../src/office/nodes/schemas.ts";
-import type { ReadingDocument } from "../../src/office/rooms/schemas.ts";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { MeshDocument } from "#office/nodes/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import type { NodeProcess } from "./node-process.ts";
 import { sentencesOf } from "./problems.ts";
 import { RealOffice } from "./real-office.ts";

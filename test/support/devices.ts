@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import {
-  type OutputConfig,
-  parseDevice,
-  type SensorConfig,
-} from "../../firmware-bridge/src/catalogue.ts";
-import type { Change } from "../../src/base/change.ts";
-import { EXAMPLE_KEY } from "../../src/feature/writers.ts";
-import { deviceChange, passwordChange } from "../../src/office/devices/changes.ts";
+import type { Change } from "#base/change";
+import { EXAMPLE_KEY } from "#feature/writers";
+import { type OutputConfig, parseDevice, type SensorConfig } from "#firmware-bridge/catalogue";
+import { deviceChange, passwordChange } from "#office/devices/changes";
 
 /** The devices of a Pi in a test: their settings without `pi`, perhaps with `id` and `password`. */
 export interface DeviceLists {

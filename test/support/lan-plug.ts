@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { parseMac } from "../../src/base/mac.ts";
+import { parseMac } from "#base/mac";
 import { type Lan, lanMissing } from "./lan.ts";
 import { Device } from "./lan-devices.ts";
 import { ServedPlug } from "./stand-ins/plug-network.ts";

@@ -1,8 +1,8 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ownerSocket } from "../../src/api/http/owner-socket.ts";
-import type { Change } from "../../src/base/change.ts";
+import { ownerSocket } from "#api/http/owner-socket";
+import type { Change } from "#base/change";
 import { PACKAGE_HINTS, PROGRAM } from "./cli-harness.ts";
 import { BOX, type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";

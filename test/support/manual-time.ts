@@ -1,5 +1,5 @@
-import type { Clock, Millis } from "../../src/base/time/time.ts";
-import type { Timers } from "../../src/base/time/timers.ts";
+import type { Clock, Millis } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 
 /** A clock for tests and the simulator. It only moves when `advance` is called. */
 export class ManualClock implements Clock {

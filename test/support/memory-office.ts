@@ -4,43 +4,40 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { parse } from "yaml";
-import {
-  OUTPUT_PLATFORMS,
-  type OutputPlatform,
-} from "../../firmware-bridge/src/outputs/catalogue.ts";
-import { callOperation } from "../../src/api/call.ts";
-import { sendChanges } from "../../src/api/client/changes.ts";
-import { findOperation } from "../../src/api/http/router.ts";
-import type { Change, Signer } from "../../src/base/change.ts";
-import type { NodeId } from "../../src/base/id.ts";
-import { firstAddress } from "../../src/base/ip.ts";
-import { silentLog } from "../../src/base/log.ts";
-import type { Kind } from "../../src/base/readings/kind.ts";
-import type { Service } from "../../src/base/service.ts";
-import type { Millis } from "../../src/base/time/time.ts";
-import { MINUTE_MS, SECOND_MS } from "../../src/base/time/time.ts";
-import { checkConfig } from "../../src/config/check.ts";
-import { completeConfig } from "../../src/config/config.ts";
-import { FEATURES } from "../../src/daemon/features.ts";
-import type { RequestSender } from "../../src/feature/caller.ts";
-import { meets } from "../../src/feature/caller.ts";
+import { callOperation } from "#api/call";
+import { sendChanges } from "#api/client/changes";
+import { findOperation } from "#api/http/router";
+import type { Change, Signer } from "#base/change";
+import type { NodeId } from "#base/id";
+import { firstAddress } from "#base/ip";
+import { silentLog } from "#base/log";
+import type { Kind } from "#base/readings/kind";
+import type { Service } from "#base/service";
+import type { Millis } from "#base/time/time";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { checkConfig } from "#config/check";
+import { completeConfig } from "#config/config";
+import { FEATURES } from "#daemon/features";
+import type { RequestSender } from "#feature/caller";
+import { meets } from "#feature/caller";
 import type {
   BareNode,
   Feature,
   FeatureContext,
   RecoveryKeyFile,
   UpdaterFiles,
-} from "../../src/feature/feature.ts";
-import { createFeatures } from "../../src/feature/feature.ts";
-import { Encoded, orRefuse, Refused } from "../../src/feature/operation.ts";
-import { accessFeature } from "../../src/office/access/feature.ts";
-import { askFeature } from "../../src/office/ask/feature.ts";
-import { type SwitchWish, switchChange } from "../../src/office/control/changes.ts";
-import { controlFeature } from "../../src/office/control/feature.ts";
-import { devicesFeature } from "../../src/office/devices/feature.ts";
-import { sampleTable } from "../../src/office/devices/tables.ts";
-import { type HostRecord, hostTable, subnetTable } from "../../src/office/network/tables.ts";
-import { namesOf } from "../../src/trust/joining/seek-office.ts";
+} from "#feature/feature";
+import { createFeatures } from "#feature/feature";
+import { Encoded, orRefuse, Refused } from "#feature/operation";
+import { OUTPUT_PLATFORMS, type OutputPlatform } from "#firmware-bridge/outputs/catalogue";
+import { accessFeature } from "#office/access/feature";
+import { askFeature } from "#office/ask/feature";
+import { type SwitchWish, switchChange } from "#office/control/changes";
+import { controlFeature } from "#office/control/feature";
+import { devicesFeature } from "#office/devices/feature";
+import { sampleTable } from "#office/devices/tables";
+import { type HostRecord, hostTable, subnetTable } from "#office/network/tables";
+import { namesOf } from "#trust/joining/seek-office";
 import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
 import { World, type WorldOptions } from "../simulator/world.ts";

@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
 import type WebSocket from "ws";
-import { concatBytes, utf8 } from "../../src/base/bytes/bytes.ts";
-import { type Address, keyOfNodeId, type NodeId } from "../../src/base/id.ts";
-import type { LinkIdentity } from "../../src/mesh/links/port.ts";
-import { createFrameCodec, type FrameCodec } from "../../src/mesh/protocol/overlay/codec.ts";
-import type { Message, MessageType } from "../../src/mesh/protocol/overlay/messages.ts";
-import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
+import { concatBytes, utf8 } from "#base/bytes/bytes";
+import { type Address, keyOfNodeId, type NodeId } from "#base/id";
+import type { LinkIdentity } from "#mesh/links/port";
+import { createFrameCodec, type FrameCodec } from "#mesh/protocol/overlay/codec";
+import type { Message, MessageType } from "#mesh/protocol/overlay/messages";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import {
   createEntryCodec,
   type EntryCodec,
   IdentityTable,
-} from "../../src/mesh/protocol/replica/entry-codec.ts";
-import type { Identity } from "../../src/trust/keys/identity.ts";
-import { officeKey } from "../../src/trust/keys/office-key.ts";
-import { firstCredential } from "../../src/trust/members/credential.ts";
-import { encodeHello, judgeHello } from "../../src/trust/members/hello.ts";
-import { Mesh } from "../../src/trust/members/membership.ts";
+} from "#mesh/protocol/replica/entry-codec";
+import type { Identity } from "#trust/keys/identity";
+import { officeKey } from "#trust/keys/office-key";
+import { firstCredential } from "#trust/members/credential";
+import { encodeHello, judgeHello } from "#trust/members/hello";
+import { Mesh } from "#trust/members/membership";
 import {
   type Credentials,
   connectAs,

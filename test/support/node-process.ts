@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import type { Change } from "../../src/base/change.ts";
+import type { Change } from "#base/change";
 import { fetchAsRoot, type KeyHolder } from "./administrator.ts";
 import { type Ended, PACKAGE_HINTS, PROGRAM, run } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";

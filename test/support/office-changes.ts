@@ -1,10 +1,6 @@
-import type { Values } from "../../src/base/settings/values.ts";
-import {
-  keepingVisitorsData,
-  ruleChange,
-  settingChanges,
-} from "../../src/office/settings/changes.ts";
-import type { SettingsDocument } from "../../src/office/settings/schemas.ts";
+import type { Values } from "#base/settings/values";
+import { keepingVisitorsData, ruleChange, settingChanges } from "#office/settings/changes";
+import type { SettingsDocument } from "#office/settings/schemas";
 
 /** A rule that follows the target, so that each room with a thermometer offers one. */
 export const TARGET_RULE = ruleChange("too-warm", {

@@ -1,7 +1,7 @@
-import type { SensorHealth } from "../../firmware-bridge/src/sensors/sensor.ts";
-import { type Fault, isOfType } from "../../src/base/problems/fault.ts";
-import type { ProblemType } from "../../src/base/problems/problem-types.ts";
-import { problemSentence } from "../../src/base/problems/sentence.ts";
+import { type Fault, isOfType } from "#base/problems/fault";
+import type { ProblemType } from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
+import type { SensorHealth } from "#firmware-bridge/sensors/sensor";
 
 /** The English sentences of the faults or problems with these types, one a line. Empty: none. */
 export function sentencesOf(all: readonly Fault[] | undefined, ...types: readonly ProblemType[]) {

@@ -1,13 +1,8 @@
-import type { Replica } from "../../src/mesh/protocol/replica/replica.ts";
-import { namedNodes } from "../../src/office/nodes/nodes.ts";
-import { doorFolds } from "../../src/office/rooms/doors.ts";
-import {
-  counted,
-  newestFirst,
-  type ReadingsContext,
-  samplesOfNode,
-} from "../../src/office/rooms/rooms.ts";
-import type { ReadingView } from "../../src/office/rooms/views.ts";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { namedNodes } from "#office/nodes/nodes";
+import { doorFolds } from "#office/rooms/doors";
+import { counted, newestFirst, type ReadingsContext, samplesOfNode } from "#office/rooms/rooms";
+import type { ReadingView } from "#office/rooms/views";
 
 /** The newest value of every sensor, newest first. Unlike `CurrentRooms`, it remembers nothing. */
 export function readingViews(replica: Replica, context: ReadingsContext): readonly ReadingView[] {

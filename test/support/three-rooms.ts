@@ -1,5 +1,5 @@
 import type { TestContext } from "node:test";
-import type { Kind } from "../../src/base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import type { NodeProcess } from "./node-process.ts";
 import { RealOffice } from "./real-office.ts";
 

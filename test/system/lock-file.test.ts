@@ -5,7 +5,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { folder } from "../support/cli-harness.ts";
 
-const FILES = ["package.json", "package-lock.json", "firmware-bridge/package.json"];
+const FILES = ["package.json", "package-lock.json"];
 
 test("npm ci accepts the lock file, and refuses one that is out of step", (context) => {
   const copy = folder(context);

@@ -4,9 +4,9 @@
 // argument. When it has a complete entry of the new kind from a node, it prints this once on
 // standard error.
 
-import { ByteWriter } from "../../src/base/bytes/byte-stream.ts";
-import { concatBytes, utf8 } from "../../src/base/bytes/bytes.ts";
-import type { WireOverrides } from "../../src/mesh/wire-overrides.ts";
+import { ByteWriter } from "#base/bytes/byte-stream";
+import { concatBytes, utf8 } from "#base/bytes/bytes";
+import type { WireOverrides } from "#mesh/wire-overrides";
 import { NEXT_KEY, NEXT_WIRE } from "./next-wire.ts";
 import { runVersion } from "./other-version.ts";
 

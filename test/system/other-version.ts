@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { homedir, hostname } from "node:os";
-import { loadConfig } from "../../src/config/load.ts";
-import { startNode } from "../../src/daemon/start-node.ts";
-import type { WireOverrides } from "../../src/mesh/wire-overrides.ts";
+import { loadConfig } from "#config/load";
+import { startNode } from "#daemon/start-node";
+import type { WireOverrides } from "#mesh/wire-overrides";
 
 /**
  * Runs a node that simulates another version of this program, until SIGTERM. Its configuration is

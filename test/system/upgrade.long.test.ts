@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { MeshDocument, NodeDocument } from "../../src/office/nodes/schemas.ts";
-import { JOIN_FILE } from "../../src/trust/joining/enter-office.ts";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import { JOIN_FILE } from "#trust/joining/enter-office";
 import { OLIVIA } from "../support/administrator.ts";
 import { run } from "../support/cli-harness.ts";
 import { NodeProcess } from "../support/node-process.ts";

@@ -1,30 +1,26 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { signChange } from "../../src/api/client/changes.ts";
-import { toHex } from "../../src/base/bytes/bytes.ts";
-import type { Change } from "../../src/base/change.ts";
-import type { NodeId } from "../../src/base/id.ts";
-import { SeededRandom } from "../../src/base/random.ts";
-import { ok } from "../../src/base/result.ts";
-import { HOUR_MS } from "../../src/base/time/time.ts";
-import { tables } from "../../src/daemon/features.ts";
-import { portsWith } from "../../src/mesh/key-rules.ts";
-import type { NodeContext } from "../../src/mesh/node-context.ts";
-import type { Entry } from "../../src/mesh/protocol/replica/entry.ts";
-import { createEntryCodec, IdentityTable } from "../../src/mesh/protocol/replica/entry-codec.ts";
-import { Replica } from "../../src/mesh/protocol/replica/replica.ts";
-import { EntryWriter } from "../../src/mesh/protocol/replica/writer.ts";
-import { nodeTable } from "../../src/office/nodes/tables.ts";
-import { type Identity, identityOfSeed } from "../../src/trust/keys/identity.ts";
-import { lastHistoryChange, newJoinCode, removal } from "../../src/trust/members/changes.ts";
-import {
-  firstCredential,
-  issueCredential,
-  signPermit,
-} from "../../src/trust/members/credential.ts";
-import { decodeJoinCode, seedOf } from "../../src/trust/members/join-code.ts";
-import { Members } from "../../src/trust/members/members.ts";
-import { type OpenedTrust, openTrust } from "../../src/trust/open-trust.ts";
+import { signChange } from "#api/client/changes";
+import { toHex } from "#base/bytes/bytes";
+import type { Change } from "#base/change";
+import type { NodeId } from "#base/id";
+import { SeededRandom } from "#base/random";
+import { ok } from "#base/result";
+import { HOUR_MS } from "#base/time/time";
+import { tables } from "#daemon/features";
+import { portsWith } from "#mesh/key-rules";
+import type { NodeContext } from "#mesh/node-context";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import { Replica } from "#mesh/protocol/replica/replica";
+import { EntryWriter } from "#mesh/protocol/replica/writer";
+import { nodeTable } from "#office/nodes/tables";
+import { type Identity, identityOfSeed } from "#trust/keys/identity";
+import { lastHistoryChange, newJoinCode, removal } from "#trust/members/changes";
+import { firstCredential, issueCredential, signPermit } from "#trust/members/credential";
+import { decodeJoinCode, seedOf } from "#trust/members/join-code";
+import { Members } from "#trust/members/members";
+import { type OpenedTrust, openTrust } from "#trust/open-trust";
 import { contextWith } from "../support/stand-ins/context.ts";
 
 /** Each process has its own incarnation. */

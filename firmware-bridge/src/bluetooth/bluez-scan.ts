@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { BusMessage } from "@homebridge/dbus-native";
 import * as v from "valibot";
-import { diagnosis, FaultError } from "../../../src/base/problems/fault-error.ts";
-import { setNewest } from "../../../src/base/set-newest.ts";
+import { diagnosis, FaultError } from "#base/problems/fault-error";
+import { setNewest } from "#base/set-newest";
 import type { Advertisement } from "./advertisement.ts";
 import { decodeAdvertisement, PATTERNS } from "./formats/all.ts";
 import { DAEMON, SystemBus, variants } from "./system-bus.ts";

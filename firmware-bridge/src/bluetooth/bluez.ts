@@ -1,7 +1,7 @@
-import { diagnosis, FaultError } from "../../../src/base/problems/fault-error.ts";
-import { messageOf, withDeadline } from "../../../src/base/time/deadline.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Timers } from "../../../src/base/time/timers.ts";
+import { diagnosis, FaultError } from "#base/problems/fault-error";
+import { messageOf, withDeadline } from "#base/time/deadline";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { SensorFiles } from "../buses/sysfs/port.ts";
 import type { BluezScan } from "./bluez-scan.ts";
 import type { Radio, RadioListener } from "./radio.ts";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
-import { diagnosis } from "../../../src/base/problems/fault-error.ts";
-import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { diagnosis } from "#base/problems/fault-error";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { PlatformDeps } from "../sensors/platform.ts";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import {

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { suchAs } from "../../../src/base/settings/mistake.ts";
-import { oneOf, withDefault } from "../../../src/base/settings/schema-values.ts";
+import { suchAs } from "#base/settings/mistake";
+import { oneOf, withDefault } from "#base/settings/schema-values";
 import { macDigits } from "../findable.ts";
 import { channels, mountedOn, platform } from "../sensors/platform.ts";
 

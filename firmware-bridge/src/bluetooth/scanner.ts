@@ -1,4 +1,4 @@
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { SensorDeps } from "../sensors/sensor.ts";
 import { SIGNAL_STEP_DB, SteadySignal } from "../wireless/steady-signal.ts";
 import type { Advertisement } from "./advertisement.ts";

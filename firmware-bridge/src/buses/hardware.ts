@@ -1,4 +1,4 @@
-import type { Timers } from "../../../src/base/time/timers.ts";
+import type { Timers } from "#base/time/timers";
 import { BluezRadio } from "../bluetooth/bluez.ts";
 import type { Radio } from "../bluetooth/radio.ts";
 import type { LocalNetworks } from "../network/port.ts";

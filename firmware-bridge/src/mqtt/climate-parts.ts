@@ -1,4 +1,4 @@
-import { HOUR_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS } from "#base/time/time";
 import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
 import type { DiscoveredLink } from "./link.ts";

@@ -1,4 +1,4 @@
-import { fault } from "../../../src/base/problems/fault.ts";
+import { fault } from "#base/problems/fault";
 import {
   airConditioner,
   type ClimateEntity,

@@ -1,8 +1,8 @@
-import type { BrokerText } from "../../../src/base/device-broker.ts";
-import { oncePer } from "../../../src/base/once-per.ts";
-import { parseJson } from "../../../src/base/text/json.ts";
-import { roomKey } from "../../../src/base/text/room-name.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { BrokerText } from "#base/device-broker";
+import { oncePer } from "#base/once-per";
+import { parseJson } from "#base/text/json";
+import { roomKey } from "#base/text/room-name";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { type ChosenChannels, pickChannels } from "../wireless/channels.ts";
 import { type Channel, type DiscoveryMessage, fieldsOf, textOf } from "./discovery-message.ts";
 

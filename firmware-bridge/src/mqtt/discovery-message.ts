@@ -2,8 +2,8 @@
 // Keys are named in full and then abbreviated. Templates are never run: only JSON paths count.
 
 import * as v from "valibot";
-import { mappingOf } from "../../../src/base/settings/values.ts";
-import { parseJson } from "../../../src/base/text/json.ts";
+import { mappingOf } from "#base/settings/values";
+import { parseJson } from "#base/text/json";
 import { type SetpointScale, toCelsius } from "../outputs/setpoint-scale.ts";
 import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
 import { pathOfSetpoint, pathOfTemplate } from "./template.ts";

@@ -1,8 +1,8 @@
-import type { BrokerText, DeviceBroker } from "../../../src/base/device-broker.ts";
-import { groupBy } from "../../../src/base/group-by.ts";
-import type { Fault } from "../../../src/base/problems/fault.ts";
-import { faultOfError } from "../../../src/base/problems/fault-error.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
+import type { BrokerText, DeviceBroker } from "#base/device-broker";
+import { groupBy } from "#base/group-by";
+import type { Fault } from "#base/problems/fault";
+import { faultOfError } from "#base/problems/fault-error";
+import { SECOND_MS } from "#base/time/time";
 import type { OutputDeps } from "../outputs/driver.ts";
 import { DiscoveredDevice, matchesTopic } from "./discovered-device.ts";
 import { type Channel, DISCOVERY_TEXT_MAX, parseDiscovery } from "./discovery-message.ts";

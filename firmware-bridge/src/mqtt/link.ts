@@ -1,7 +1,7 @@
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
-import { FaultError } from "../../../src/base/problems/fault-error.ts";
-import { pause } from "../../../src/base/time/deadline.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { FaultError } from "#base/problems/fault-error";
+import { pause } from "#base/time/deadline";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { ChannelReport, DiscoveredDevice } from "./discovered-device.ts";
 import { type DiscoveryDeps, type DiscoveryFollower, MqttDiscovery } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";

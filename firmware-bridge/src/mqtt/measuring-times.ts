@@ -1,5 +1,5 @@
-import { oncePer } from "../../../src/base/once-per.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
+import { oncePer } from "#base/once-per";
+import type { Millis } from "#base/time/time";
 import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { Channel } from "./discovery-message.ts";
 

@@ -1,7 +1,7 @@
-import { isKind } from "../../../src/base/readings/kind.ts";
-import { DEVICE_NAME_LENGTH_MAX } from "../../../src/base/readings/reading.ts";
-import { isRoomName } from "../../../src/base/text/room-name.ts";
-import { visibleText } from "../../../src/base/text/visible-text.ts";
+import { isKind } from "#base/readings/kind";
+import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { isRoomName } from "#base/text/room-name";
+import { visibleText } from "#base/text/visible-text";
 import { type ChannelChoice, type ChosenChannels, isMeasurement } from "../wireless/channels.ts";
 import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { Channel } from "./discovery-message.ts";

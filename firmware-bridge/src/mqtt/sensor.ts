@@ -1,6 +1,6 @@
-import { fault } from "../../../src/base/problems/fault.ts";
-import { isKind, isSlowKind } from "../../../src/base/readings/kind.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { fault } from "#base/problems/fault";
+import { isKind, isSlowKind } from "#base/readings/kind";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ChosenChannels } from "../wireless/channels.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveredDevice } from "./discovered-device.ts";

@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import type { OutputKind } from "../../../src/base/readings/output.ts";
-import { text } from "../../../src/base/settings/schema-values.ts";
-import { mappingOf } from "../../../src/base/settings/values.ts";
-import { hashOf, roomKey } from "../../../src/base/text/room-name.ts";
+import type { OutputKind } from "#base/readings/output";
+import { text } from "#base/settings/schema-values";
+import { mappingOf } from "#base/settings/values";
+import { hashOf, roomKey } from "#base/text/room-name";
 import type { FindRules } from "../findable.ts";
 import { channels } from "../sensors/platform.ts";
 

@@ -1,5 +1,5 @@
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import type { Switched } from "#base/readings/output";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { OutputDriver, OutputStatus } from "../outputs/driver.ts";
 import type { ChannelReport } from "./discovered-device.ts";
 import type { DiscoveryDeps } from "./discovery.ts";

@@ -1,4 +1,4 @@
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
+import { type Fault, fault } from "#base/problems/fault";
 import type { ValveDriver, ValveStatus } from "../outputs/driver.ts";
 import { allowedSetpoint, nearestSetpoint, reportedSetpoint } from "../outputs/setpoint-scale.ts";
 import { ClimateParts, SCHEDULES } from "./climate-parts.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
-import { parseMac } from "../../../src/base/mac.ts";
-import { isContainerInterface } from "../../../src/base/network/container-interface.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
+import { parseMac } from "#base/mac";
+import { isContainerInterface } from "#base/network/container-interface";
+import { SECOND_MS } from "#base/time/time";
 import { runTool, ToolMissing } from "../run-tool.ts";
 import { deviceIp, type Neighbour, type ReadNeighbours } from "./neighbour.ts";
 

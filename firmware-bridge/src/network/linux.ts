@@ -1,9 +1,9 @@
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { canonicalAddress, firstAddress, isLinkLocal } from "../../../src/base/ip.ts";
-import type { Log } from "../../../src/base/log.ts";
-import { parseMac } from "../../../src/base/mac.ts";
+import { canonicalAddress, firstAddress, isLinkLocal } from "#base/ip";
+import type { Log } from "#base/log";
+import { parseMac } from "#base/mac";
 import { createIpNeigh, type InterfaceList, isWatched, readGateways } from "./ip-neigh.ts";
 import { createMakers } from "./makers.ts";
 import type { LocalNetworks, OwnAddress } from "./port.ts";

@@ -1,5 +1,5 @@
-import { isPrivateMac } from "../../../src/base/mac.ts";
-import { setNewest } from "../../../src/base/set-newest.ts";
+import { isPrivateMac } from "#base/mac";
+import { setNewest } from "#base/set-newest";
 import { runTool } from "../run-tool.ts";
 
 /** The IEEE gives out blocks with a prefix of 24 bits, and divides some into those of 36. */

@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6 } from "node:net";
-import { canonicalAddress } from "../../../src/base/ip.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { canonicalAddress } from "#base/ip";
+import { type Millis, SECOND_MS } from "#base/time/time";
 
 /** The kernel gives ages in whole seconds, so a smaller difference is no new proof. */
 export const AGE_SLACK_MS = 1.5 * SECOND_MS;

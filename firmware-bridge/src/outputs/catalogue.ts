@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { OUTPUT_KINDS, type OutputKind } from "../../../src/base/readings/output.ts";
-import { suchAs } from "../../../src/base/settings/mistake.ts";
+import { OUTPUT_KINDS, type OutputKind } from "#base/readings/output";
+import { suchAs } from "#base/settings/mistake";
 import {
   durationText,
   flag,
@@ -14,9 +14,9 @@ import {
   toMillis,
   whole,
   withDefault,
-} from "../../../src/base/settings/schema-values.ts";
-import { hashOf } from "../../../src/base/text/room-name.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+} from "#base/settings/schema-values";
+import { hashOf } from "#base/text/room-name";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { type FindRules, macDigits } from "../findable.ts";
 import { entitySettings, findableEntity } from "../mqtt/settings.ts";
 import { chip, type OutputOf, pin } from "../sensors/platform.ts";

@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { type HttpReply, reasonOf, request } from "../../../src/base/http-request.ts";
+import { type HttpReply, reasonOf, request } from "#base/http-request";
 // Loads undici with the driver, so that the first switch of a lamp does not wait for it.
-import "../../../src/base/network/dispatcher.ts";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { FaultError } from "../../../src/base/problems/fault-error.ts";
-import { TooLong } from "../../../src/base/text/json.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import "#base/network/dispatcher";
+import { fault } from "#base/problems/fault";
+import { FaultError } from "#base/problems/fault-error";
+import { TooLong } from "#base/text/json";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { OutputDeps } from "./driver.ts";
 
 /** Small devices with bad Wi-Fi take a second or two. A guess. */

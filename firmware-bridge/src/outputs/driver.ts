@@ -1,8 +1,8 @@
-import type { OpenDeviceBroker } from "../../../src/base/device-broker.ts";
-import type { request } from "../../../src/base/http-request.ts";
-import type { Fault } from "../../../src/base/problems/fault.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { OpenDeviceBroker } from "#base/device-broker";
+import type { request } from "#base/http-request";
+import type { Fault } from "#base/problems/fault";
+import type { Switched } from "#base/readings/output";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { OpenOutputLine } from "../buses/gpio/port.ts";
 import type { SensorDeps } from "../sensors/sensor.ts";
 

@@ -1,4 +1,4 @@
-import type { Switched } from "../../../src/base/readings/output.ts";
+import type { Switched } from "#base/readings/output";
 import { openOutputLine } from "../buses/gpio/open.ts";
 import type { LineLevel, OpenOutputLine, OutputLine } from "../buses/gpio/port.ts";
 import type { OutputDeps, OutputDriver, OutputStatus } from "./driver.ts";

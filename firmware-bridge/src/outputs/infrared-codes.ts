@@ -1,5 +1,5 @@
-import { type InputMistake, reason } from "../../../src/base/settings/mistake.ts";
-import { mappingOf } from "../../../src/base/settings/values.ts";
+import { type InputMistake, reason } from "#base/settings/mistake";
+import { mappingOf } from "#base/settings/values";
 
 export const USE_ESPHOME = "For an air conditioner with such long codes, use an ESPHome board";
 

@@ -1,5 +1,5 @@
 import { readdir, writeFile } from "node:fs/promises";
-import type { Switched } from "../../../src/base/readings/output.ts";
+import type { Switched } from "#base/readings/output";
 import { deniedAdvice, isDenied } from "../buses/access-denied.ts";
 import { runTool } from "../run-tool.ts";
 import type { OutputDriver } from "./driver.ts";

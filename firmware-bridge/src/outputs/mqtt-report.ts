@@ -1,8 +1,8 @@
 // Finds the state in a message of a device whose topics a person has entered.
 
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { mappingOf } from "../../../src/base/settings/values.ts";
-import { parseJson } from "../../../src/base/text/json.ts";
+import type { Switched } from "#base/readings/output";
+import { mappingOf } from "#base/settings/values";
+import { parseJson } from "#base/text/json";
 import { usualState } from "./driver.ts";
 
 /** The fields of Zigbee2MQTT, Tasmota and Shelly. */

@@ -1,6 +1,6 @@
-import type { DeviceBroker } from "../../../src/base/device-broker.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { DeviceBroker } from "#base/device-broker";
+import type { Switched } from "#base/readings/output";
+import type { Millis } from "#base/time/time";
 import {
   hasSeconds,
   type OutputDeps,

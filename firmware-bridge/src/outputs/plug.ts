@@ -1,9 +1,9 @@
 import * as v from "valibot";
-import { parseMac } from "../../../src/base/mac.ts";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { FaultError } from "../../../src/base/problems/fault-error.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import { parseMac } from "#base/mac";
+import { fault } from "#base/problems/fault";
+import { FaultError } from "#base/problems/fault-error";
+import type { Switched } from "#base/readings/output";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { OutputDeps } from "./driver.ts";
 
 /** The settings of any device in the network. */

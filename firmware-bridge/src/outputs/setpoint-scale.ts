@@ -1,4 +1,4 @@
-import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
+import { convertUnit } from "#base/readings/convert-unit";
 import { rounded } from "../sensors/filters/filter-stages.ts";
 
 /** A setpoint's unit, "C" or "F", and its range and step in that unit. */

@@ -2,9 +2,9 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import * as v from "valibot";
-import type { HttpReply } from "../../../src/base/http-request.ts";
-import { pause } from "../../../src/base/time/deadline.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
+import type { HttpReply } from "#base/http-request";
+import { pause } from "#base/time/deadline";
+import { SECOND_MS } from "#base/time/time";
 import { askDevice, jsonIn } from "./device-request.ts";
 import { type LanConfig, type LanDeps, PlugFinder, reportedMac } from "./plug.ts";
 

@@ -4,9 +4,9 @@
 // that timer when it restarts, so its state after a power cut has to be the safe one.
 
 import * as v from "valibot";
-import { fault } from "../../../src/base/problems/fault.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { fault } from "#base/problems/fault";
+import type { Switched } from "#base/readings/output";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { type OutputDeps, type OutputDriver, type OutputStatus, wholeSeconds } from "./driver.ts";
 import { anotherDevice, noRelay, type PlugConfig, reportedMac } from "./plug.ts";
 import { ShellyClient } from "./shelly-client.ts";

@@ -4,10 +4,10 @@
 // button. The plug writes its flash only when the value changes: near the end of a longest run.
 
 import * as v from "valibot";
-import { fault, isOfType } from "../../../src/base/problems/fault.ts";
-import { FaultError, faultOfError } from "../../../src/base/problems/fault-error.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { fault, isOfType } from "#base/problems/fault";
+import { FaultError, faultOfError } from "#base/problems/fault-error";
+import type { Switched } from "#base/readings/output";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { askDevice, jsonIn } from "./device-request.ts";
 import {
   type OutputDeps,

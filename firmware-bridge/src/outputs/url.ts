@@ -1,5 +1,5 @@
-import type { Switched } from "../../../src/base/readings/output.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { Switched } from "#base/readings/output";
+import type { Millis } from "#base/time/time";
 import { askDevice } from "./device-request.ts";
 import { hasSeconds, type OutputDriver, withSeconds } from "./driver.ts";
 

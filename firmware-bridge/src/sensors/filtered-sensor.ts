@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
-import { diagnosis } from "../../../src/base/problems/fault-error.ts";
-import { isBooleanKind, isPlausible, KINDS, type Kind } from "../../../src/base/readings/kind.ts";
-import type { Passage } from "../../../src/base/readings/passage.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { diagnosis } from "#base/problems/fault-error";
+import { isBooleanKind, isPlausible, KINDS, type Kind } from "#base/readings/kind";
+import type { Passage } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { humidityAt } from "./filters/dew-point.ts";
 import { type FilterSpec, type FiltersByKind, longestPauseMs } from "./filters/filter-spec.ts";
 import { rounded } from "./filters/filter-stages.ts";

@@ -1,6 +1,6 @@
-import { diagnosis } from "../../../src/base/problems/fault-error.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import { HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { diagnosis } from "#base/problems/fault-error";
+import type { Millis } from "#base/time/time";
+import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import type { SensorDeps, SensorHealth } from "./sensor.ts";
 
 /** For a sensor that has not given anything yet: long enough for some tries. A guess. */

@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import type { OpenDeviceBroker } from "../../../src/base/device-broker.ts";
-import { forEachKind, isKind, type Kind } from "../../../src/base/readings/kind.ts";
-import { NAME_PATTERN } from "../../../src/base/readings/reading.ts";
-import { suchAs } from "../../../src/base/settings/mistake.ts";
+import type { OpenDeviceBroker } from "#base/device-broker";
+import { forEachKind, isKind, type Kind } from "#base/readings/kind";
+import { NAME_PATTERN } from "#base/readings/reading";
+import { suchAs } from "#base/settings/mistake";
 import {
   durationText,
   oneOf,
@@ -10,7 +10,7 @@ import {
   toMillis,
   whole,
   withDefault,
-} from "../../../src/base/settings/schema-values.ts";
+} from "#base/settings/schema-values";
 import type { Hardware } from "../buses/hardware.ts";
 import type { I2cDriverClass, I2cPlace } from "../buses/i2c/driver.ts";
 import type { OpenByteStream } from "../buses/serial/serial-port.ts";

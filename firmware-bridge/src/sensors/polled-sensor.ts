@@ -1,8 +1,8 @@
-import { jittered } from "../../../src/base/random.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { messageOf, withDeadline } from "../../../src/base/time/deadline.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { jittered } from "#base/random";
+import type { Kind } from "#base/readings/kind";
+import type { Reading } from "#base/readings/reading";
+import { messageOf, withDeadline } from "#base/time/deadline";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { HealthWatch } from "./health-watch.ts";
 import {
   type BaseConfig,

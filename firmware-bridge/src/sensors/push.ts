@@ -1,13 +1,13 @@
-import type { Kind } from "../../../src/base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import {
   PASSING_COUNT_MAX,
   type Passage,
   type PassageDirection,
   passageCounts,
-} from "../../../src/base/readings/passage.ts";
-import { NAME_LENGTH_MAX, type Reading } from "../../../src/base/readings/reading.ts";
-import { err, ok, type Result } from "../../../src/base/result.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
+} from "#base/readings/passage";
+import { NAME_LENGTH_MAX, type Reading } from "#base/readings/reading";
+import { err, ok, type Result } from "#base/result";
+import type { Millis } from "#base/time/time";
 import { type FilterDeps, FilteredSensor, TOO_MANY } from "./filtered-sensor.ts";
 import type { CommonConfig } from "./platform.ts";
 import { type Sensor, toReading } from "./sensor.ts";

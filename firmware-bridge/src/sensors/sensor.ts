@@ -1,11 +1,11 @@
-import type { Log } from "../../../src/base/log.ts";
-import type { Fault } from "../../../src/base/problems/fault.ts";
-import type { Random } from "../../../src/base/random.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import type { Passage } from "../../../src/base/readings/passage.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Timers } from "../../../src/base/time/timers.ts";
+import type { Log } from "#base/log";
+import type { Fault } from "#base/problems/fault";
+import type { Random } from "#base/random";
+import type { Kind } from "#base/readings/kind";
+import type { Passage } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { ChannelChoice, ChosenChannels } from "../wireless/channels.ts";
 
 /** The state of a sensor. */

@@ -1,8 +1,8 @@
-import { jittered } from "../../../src/base/random.ts";
-import type { Passage } from "../../../src/base/readings/passage.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { messageOf } from "../../../src/base/time/deadline.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { jittered } from "#base/random";
+import type { Passage } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import { messageOf } from "#base/time/deadline";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { forLog, JsonLines, type LineEvent, readSerialLine } from "../buses/serial/serial-line.ts";
 import type { ByteStream, OpenByteStream } from "../buses/serial/serial-port.ts";
 import { HealthWatch } from "./health-watch.ts";

@@ -1,8 +1,8 @@
-import type { Random } from "../../../src/base/random.ts";
-import { jittered } from "../../../src/base/random.ts";
-import type { OutputKind } from "../../../src/base/readings/output.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Random } from "#base/random";
+import { jittered } from "#base/random";
+import type { OutputKind } from "#base/readings/output";
+import type { Millis } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { rounded } from "./filters/filter-stages.ts";
 
 export const SIMULATED_KINDS = [

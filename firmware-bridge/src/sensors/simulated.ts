@@ -1,6 +1,6 @@
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import type { Reading } from "#base/readings/reading";
+import type { Millis } from "#base/time/time";
+import { MINUTE_MS } from "#base/time/time";
 import {
   type BaseConfig,
   type Sensor,

@@ -8,14 +8,14 @@ import {
   EspHomeClient,
   entityId,
 } from "esphome-client";
-import { reasonOf } from "../../../src/base/http-request.ts";
-import { splitAddress } from "../../../src/base/id.ts";
-import { parseMac } from "../../../src/base/mac.ts";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { FaultError } from "../../../src/base/problems/fault-error.ts";
-import { pause, withDeadline } from "../../../src/base/time/deadline.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Timers } from "../../../src/base/time/timers.ts";
+import { reasonOf } from "#base/http-request";
+import { splitAddress } from "#base/id";
+import { parseMac } from "#base/mac";
+import { fault } from "#base/problems/fault";
+import { FaultError } from "#base/problems/fault-error";
+import { pause, withDeadline } from "#base/time/deadline";
+import { SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { anotherDevice } from "../outputs/plug.ts";
 
 // The library needs this function, and Node.js 20 lacks it.

@@ -1,11 +1,11 @@
 // The sensors, switches and air conditioners of devices with ESPHome.
 
 import { type Entity, entityId } from "esphome-client";
-import { isKind } from "../../../src/base/readings/kind.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { roomKey } from "../../../src/base/text/room-name.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import type { Timers } from "../../../src/base/time/timers.ts";
+import { isKind } from "#base/readings/kind";
+import type { Switched } from "#base/readings/output";
+import { roomKey } from "#base/text/room-name";
+import type { Millis } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { airConditioner } from "../outputs/air-conditioner.ts";
 import type { OutputDriver, ValveDriver } from "../outputs/driver.ts";
 import { type LanConfig, type LanDeps, PlugFinder } from "../outputs/plug.ts";

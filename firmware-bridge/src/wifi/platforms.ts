@@ -1,8 +1,8 @@
 // The settings of devices in the network, and the platforms of their sensors.
 
 import * as v from "valibot";
-import { parseMac } from "../../../src/base/mac.ts";
-import { suchAs } from "../../../src/base/settings/mistake.ts";
+import { parseMac } from "#base/mac";
+import { suchAs } from "#base/settings/mistake";
 import { foundMac, lanAddress, macDigits } from "../findable.ts";
 import { channels, mountedOn, platform } from "../sensors/platform.ts";
 

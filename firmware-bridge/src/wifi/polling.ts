@@ -1,7 +1,7 @@
 // The parts that all sensors in the network share.
 
-import { faultOfError } from "../../../src/base/problems/fault-error.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { faultOfError } from "#base/problems/fault-error";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { BaseConfig, SensorDeps } from "../sensors/sensor.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";

@@ -2,9 +2,9 @@
 // the output.
 
 import * as v from "valibot";
-import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { mappingOf, valueAt } from "../../../src/base/settings/values.ts";
+import { convertUnit } from "#base/readings/convert-unit";
+import type { Kind } from "#base/readings/kind";
+import { mappingOf, valueAt } from "#base/settings/values";
 import { anotherDevice, type LanConfig, type LanDeps, reportedMac } from "../outputs/plug.ts";
 import { ShellyClient } from "../outputs/shelly-client.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";

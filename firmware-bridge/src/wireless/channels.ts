@@ -1,7 +1,7 @@
 // A device can have several values of one kind, such as a temperature and a dew point. One counts.
 
-import { groupBy } from "../../../src/base/group-by.ts";
-import { isKind, type Kind } from "../../../src/base/readings/kind.ts";
+import { groupBy } from "#base/group-by";
+import { isKind, type Kind } from "#base/readings/kind";
 
 /** The setting `channels`: the name of the value that a person chose, by kind. */
 export type ChosenChannels = Readonly<Partial<Record<Kind, string>>>;

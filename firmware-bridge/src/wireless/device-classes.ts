@@ -1,7 +1,7 @@
 // Home Assistant's device classes, which ESPHome and MQTT discovery use too, as our kinds.
 
-import { conversionOf } from "../../../src/base/readings/convert-unit.ts";
-import { KIND_NAMES, type Kind } from "../../../src/base/readings/kind.ts";
+import { conversionOf } from "#base/readings/convert-unit";
+import { KIND_NAMES, type Kind } from "#base/readings/kind";
 
 export interface DescribedEntity {
   /** Only "sensor" and "binary_sensor" have a meaning. */

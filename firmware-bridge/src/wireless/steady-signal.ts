@@ -1,4 +1,4 @@
-import { MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 
 /** With smaller steps, the strongest Pi changed 20 times an hour in a recorded office. */
 export const SIGNAL_STEP_DB = 6;

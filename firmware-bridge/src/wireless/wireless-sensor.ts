@@ -1,7 +1,7 @@
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
-import { isSlowKind } from "../../../src/base/readings/kind.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { isSlowKind } from "#base/readings/kind";
+import type { Reading } from "#base/readings/reading";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Measurement } from "../sensors/polled-sensor.ts";
 import {
   type BaseConfig,

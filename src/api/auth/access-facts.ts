@@ -1,7 +1,7 @@
-import type { Signer } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { Result } from "../../base/result.ts";
-import type { Caller, RequestSender } from "../../feature/caller.ts";
+import type { Signer } from "#base/change";
+import type { NodeId } from "#base/id";
+import type { Result } from "#base/result";
+import type { Caller, RequestSender } from "#feature/caller";
 
 /** A node whose page may read the live socket of this one. */
 interface PageHost {

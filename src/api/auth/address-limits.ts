@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
-import { canonicalAddress } from "../../base/ip.ts";
-import { setNewest } from "../../base/set-newest.ts";
-import type { Clock } from "../../base/time/time.ts";
-import { TokenBucket } from "../../base/token-bucket.ts";
+import { canonicalAddress } from "#base/ip";
+import { setNewest } from "#base/set-newest";
+import type { Clock } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 import { isLoopback } from "./origin-check.ts";
 import { callerAt, Shares } from "./shares.ts";
 

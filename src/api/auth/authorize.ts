@@ -1,15 +1,9 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
-import { canonicalAddress } from "../../base/ip.ts";
-import { oncePer } from "../../base/once-per.ts";
-import {
-  audienceOf,
-  type Caller,
-  meets,
-  type Need,
-  type RequestSender,
-} from "../../feature/caller.ts";
-import { Refused } from "../../feature/operation.ts";
+import { canonicalAddress } from "#base/ip";
+import { oncePer } from "#base/once-per";
+import { audienceOf, type Caller, meets, type Need, type RequestSender } from "#feature/caller";
+import { Refused } from "#feature/operation";
 import type { ApiOptions } from "../options.ts";
 import { Bearers, bearerOf } from "./bearers.ts";
 import { isLoopback, mayBePlainProxy } from "./origin-check.ts";

@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { fromBase64url } from "../../base/bytes/bytes.ts";
-import { type RequestToSign, SEED_BYTES, signedRequest } from "../../base/change.ts";
-import { type NodeId, parseNodeId } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import type { RequestSender } from "../../feature/caller.ts";
+import { fromBase64url } from "#base/bytes/bytes";
+import { type RequestToSign, SEED_BYTES, signedRequest } from "#base/change";
+import { type NodeId, parseNodeId } from "#base/id";
+import { err, ok, type Result } from "#base/result";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import type { RequestSender } from "#feature/caller";
 import type { ApiOptions } from "../options.ts";
 
 /** Browsers can't add headers to a WebSocket, so its bearer is a subprotocol with this prefix. */

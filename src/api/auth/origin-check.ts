@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { isIP, isIPv4 } from "node:net";
-import { canonicalAddress } from "../../base/ip.ts";
-import { PRIVATE_DOMAIN } from "../../base/network/private-networks.ts";
+import { canonicalAddress } from "#base/ip";
+import { PRIVATE_DOMAIN } from "#base/network/private-networks";
 import type { OwnNames } from "../http/own-names.ts";
 
 /** The parts of a Host header. The name is in lower case, without brackets, zone or final dot. */

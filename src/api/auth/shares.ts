@@ -1,4 +1,4 @@
-import { canonicalAddress, firstAddress } from "../../base/ip.ts";
+import { canonicalAddress, firstAddress } from "#base/ip";
 
 /**
  * Who to count for a share: an IPv4 address, or the first half of an IPv6 address, because each

@@ -3,7 +3,7 @@
 import { verify } from "@noble/ed25519";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { base64urlnopad } from "@scure/base";
-import { fromBase64url } from "../../base/bytes/bytes.ts";
+import { fromBase64url } from "#base/bytes/bytes";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -11,14 +11,14 @@ import {
   removalsAgain,
   valueHash,
   withRevocations,
-} from "../../base/change.ts";
-import { EXIT, ExitError } from "../../base/exit.ts";
-import { keyOfNodeId, type NodeId } from "../../base/id.ts";
-import { DAY_MS, type Millis } from "../../base/time/time.ts";
-import type { Link, Person } from "../../feature/writers.ts";
-import type { AccessDocument, LostKeysDocument, SetDocument } from "../../office/access/schemas.ts";
-import { ownerProof, recoveryKeyText } from "../../office/access/shared/recovery-key.ts";
-import { personKey } from "../../office/network/shared/person-name.ts";
+} from "#base/change";
+import { EXIT, ExitError } from "#base/exit";
+import { keyOfNodeId, type NodeId } from "#base/id";
+import { DAY_MS, type Millis } from "#base/time/time";
+import type { Link, Person } from "#feature/writers";
+import type { AccessDocument, LostKeysDocument, SetDocument } from "#office/access/schemas";
+import { ownerProof, recoveryKeyText } from "#office/access/shared/recovery-key";
+import { personKey } from "#office/network/shared/person-name";
 import { type ChangeToSign, sendChanges } from "./changes.ts";
 import { type Key, keyOfSeed, newKey } from "./keys.ts";
 import { unseal } from "./sealing.ts";

@@ -1,7 +1,7 @@
 // The proof that one request comes from the holder of a key: `KEY.CHALLENGE.NONCE.SIGNATURE`.
 
 import { base64urlnopad } from "@scure/base";
-import { type RequestToSign, signedRequest } from "../../base/change.ts";
+import { type RequestToSign, signedRequest } from "#base/change";
 import type { Key } from "./keys.ts";
 
 const NONCE_BYTES = 12;

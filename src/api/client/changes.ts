@@ -1,5 +1,5 @@
 import { base64urlnopad } from "@scure/base";
-import { fromBase64url } from "../../base/bytes/bytes.ts";
+import { fromBase64url } from "#base/bytes/bytes";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -8,12 +8,12 @@ import {
   type SignedChange,
   type Signer,
   valueHash,
-} from "../../base/change.ts";
-import { EXIT, ExitError } from "../../base/exit.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { Hash } from "../../base/rendezvous.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { OrdersDocument } from "../../office/access/schemas.ts";
+} from "#base/change";
+import { EXIT, ExitError } from "#base/exit";
+import type { NodeId } from "#base/id";
+import type { Hash } from "#base/rendezvous";
+import type { Millis } from "#base/time/time";
+import type { OrdersDocument } from "#office/access/schemas";
 
 /** With `after`, the signer knows the version in force, and the Pi has no say in the new one. */
 export type ChangeToSign = Change & { readonly after?: number };

@@ -1,18 +1,18 @@
 // Changes that keep a part of a stored value, for the page and the command line. The Pi may be
 // hacked, so that part comes from the signed row and never from a document of the API.
 
-import type { Change } from "../../base/change.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { mappingOf, type Values } from "../../base/settings/values.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import type { Person } from "../../feature/writers.ts";
-import { isWiredFind, namesOnlyHardware } from "../../office/devices/changes.ts";
-import type { DeviceSettings, FoundDocument } from "../../office/devices/schemas.ts";
-import { type RoomFields, roomChange } from "../../office/rooms/changes.ts";
-import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schemas.ts";
-import { mergedKeys, settingChanges } from "../../office/settings/changes.ts";
-import type { SettingsDocument } from "../../office/settings/schemas.ts";
-import { FIRST_RULE_KEY, READY_RULES } from "../../office/settings/shared/ready-rules.ts";
+import type { Change } from "#base/change";
+import { oncePer } from "#base/once-per";
+import { mappingOf, type Values } from "#base/settings/values";
+import { roomKey } from "#base/text/room-name";
+import type { Person } from "#feature/writers";
+import { isWiredFind, namesOnlyHardware } from "#office/devices/changes";
+import type { DeviceSettings, FoundDocument } from "#office/devices/schemas";
+import { type RoomFields, roomChange } from "#office/rooms/changes";
+import type { RoomChangesDocument, RoomDocument } from "#office/rooms/schemas";
+import { mergedKeys, settingChanges } from "#office/settings/changes";
+import type { SettingsDocument } from "#office/settings/schemas";
+import { FIRST_RULE_KEY, READY_RULES } from "#office/settings/shared/ready-rules";
 import { AccessError, type Session, verified } from "./access.ts";
 import { keepValuesOfLinks } from "./leaving.ts";
 

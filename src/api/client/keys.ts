@@ -4,9 +4,9 @@
 import { getPublicKey, hashes, sign } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { base64urlnopad } from "@scure/base";
-import { fromBase64url } from "../../base/bytes/bytes.ts";
-import { SEED_BYTES, type Signer } from "../../base/change.ts";
-import { nodeIdOfKey } from "../../base/id.ts";
+import { fromBase64url } from "#base/bytes/bytes";
+import { SEED_BYTES, type Signer } from "#base/change";
+import { nodeIdOfKey } from "#base/id";
 
 hashes.sha512 = sha512;
 

@@ -1,13 +1,13 @@
 // The ways to leave, for the page and the command line. All take the steps of `leave`: the values
 // stay, and the access ends. A link that ends by its date needs no step, because its row stays.
 
-import { type Change, isRemoval, linkRevocation, removalsAgain } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { Link, Person } from "../../feature/writers.ts";
-import type { AccessDocument, LinkDocument, SetDocument } from "../../office/access/schemas.ts";
-import { personKey } from "../../office/network/shared/person-name.ts";
-import { codeRevocation, dependantsOf } from "../../trust/members/changes.ts";
-import type { MemberDocument } from "../../trust/members/schemas.ts";
+import { type Change, isRemoval, linkRevocation, removalsAgain } from "#base/change";
+import type { NodeId } from "#base/id";
+import type { Link, Person } from "#feature/writers";
+import type { AccessDocument, LinkDocument, SetDocument } from "#office/access/schemas";
+import { personKey } from "#office/network/shared/person-name";
+import { codeRevocation, dependantsOf } from "#trust/members/changes";
+import type { MemberDocument } from "#trust/members/schemas";
 import {
   AccessError,
   type ChangeInForce,

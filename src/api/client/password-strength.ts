@@ -5,7 +5,7 @@ import { ZxcvbnFactory } from "@zxcvbn-ts/core";
 import { adjacencyGraphs, dictionary as common } from "@zxcvbn-ts/language-common";
 import { dictionary as english } from "@zxcvbn-ts/language-en";
 import { dictionary as portuguese } from "@zxcvbn-ts/language-pt-br";
-import { personKey } from "../../office/network/shared/person-name.ts";
+import { personKey } from "#office/network/shared/person-name";
 import { normalPassword, PASSWORD_LENGTH_MIN } from "./passwords.ts";
 
 /**

@@ -1,9 +1,9 @@
 // An administrator's key comes from her name and password, so it is stored nowhere.
 
 import { scryptAsync } from "@noble/hashes/scrypt.js";
-import { utf8 } from "../../base/bytes/bytes.ts";
-import { SEED_BYTES } from "../../base/change.ts";
-import { personKey } from "../../office/network/shared/person-name.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { SEED_BYTES } from "#base/change";
+import { personKey } from "#office/network/shared/person-name";
 import { type Key, keyOfSeed } from "./keys.ts";
 
 /**

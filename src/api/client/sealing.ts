@@ -4,9 +4,9 @@
 import { Point, utils } from "@noble/ed25519";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { base64urlnopad } from "@scure/base";
-import { concatBytes, fromBase64url, utf8 } from "../../base/bytes/bytes.ts";
-import { SEED_BYTES } from "../../base/change.ts";
-import { keyOfNodeId, type NodeId, PUBLIC_KEY_BYTES } from "../../base/id.ts";
+import { concatBytes, fromBase64url, utf8 } from "#base/bytes/bytes";
+import { SEED_BYTES } from "#base/change";
+import { keyOfNodeId, type NodeId, PUBLIC_KEY_BYTES } from "#base/id";
 import { type Key, newKey } from "./keys.ts";
 
 /** The sealed bytes in base64url. Throws if `to` is no usable public key. */

@@ -1,11 +1,11 @@
 import fastifyCompress from "@fastify/compress";
 import fastifyWebsocket from "@fastify/websocket";
 import Fastify, { type FastifyReply, type FastifyRequest, type RouteOptions } from "fastify";
-import { counter, gauge, type Metric, samplesBy } from "../../base/service.ts";
-import { parseJson } from "../../base/text/json.ts";
-import { messageOf } from "../../base/time/deadline.ts";
-import { audienceOf, type Caller, meets } from "../../feature/caller.ts";
-import { Encoded, Refused } from "../../feature/operation.ts";
+import { counter, gauge, type Metric, samplesBy } from "#base/service";
+import { parseJson } from "#base/text/json";
+import { messageOf } from "#base/time/deadline";
+import { audienceOf, type Caller, meets } from "#feature/caller";
+import { Encoded, Refused } from "#feature/operation";
 import type { AddressLimits } from "../auth/address-limits.ts";
 import { Authorizer, REFUSALS } from "../auth/authorize.ts";
 import { callOperation } from "../call.ts";

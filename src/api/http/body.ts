@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { fromUtf8 } from "../../base/bytes/bytes.ts";
-import { Refused } from "../../feature/operation.ts";
+import { fromUtf8 } from "#base/bytes/bytes";
+import { Refused } from "#feature/operation";
 
 export const SEND_JSON = "send JSON, with the header Content-Type: application/json";
 

@@ -1,9 +1,9 @@
 // The checks that every request passes, whatever its path.
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { canonicalAddress } from "../../base/ip.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { Refused } from "../../feature/operation.ts";
+import { canonicalAddress } from "#base/ip";
+import { oncePer } from "#base/once-per";
+import { Refused } from "#feature/operation";
 import type { AddressLimits } from "../auth/address-limits.ts";
 import { addressToCount, isOwnHost, parseHost } from "../auth/origin-check.ts";
 import { LIVE_PATH } from "../operations.ts";

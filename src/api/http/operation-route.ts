@@ -1,9 +1,9 @@
 import { createReadStream } from "node:fs";
 import type { FastifyReply, FastifyRequest, RouteOptions } from "fastify";
-import { visibleJson } from "../../base/text/visible-text.ts";
-import type { Caller } from "../../feature/caller.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { Encoded, encodedJson } from "../../feature/operation.ts";
+import { visibleJson } from "#base/text/visible-text";
+import type { Caller } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { Encoded, encodedJson } from "#feature/operation";
 import type { Authorizer } from "../auth/authorize.ts";
 import { callOperation } from "../call.ts";
 import { bytesOf, jsonOf } from "./body.ts";

@@ -1,9 +1,9 @@
 import { Resolver } from "node:dns/promises";
 import { hostname } from "node:os";
-import { isLinkLocal } from "../../base/ip.ts";
-import { machineAddresses } from "../../base/network/listen.ts";
-import { textOrEmpty } from "../../base/optional-file.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { isLinkLocal } from "#base/ip";
+import { machineAddresses } from "#base/network/listen";
+import { textOrEmpty } from "#base/optional-file";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** How long to cache the machine's names and addresses, which can change with DHCP. A guess. */
 const NAMES_KEPT_MS = 5 * SECOND_MS;

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import fastifyHelmet from "@fastify/helmet";
 import fastifyStatic from "@fastify/static";
 import type { FastifyInstance } from "fastify";
-import { Refused } from "../../feature/operation.ts";
+import { Refused } from "#feature/operation";
 
 const PAGE_PATHS = ["/", "/wall", "/sign"];
 

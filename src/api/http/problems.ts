@@ -2,8 +2,8 @@
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
-import { visibleJson } from "../../base/text/visible-text.ts";
-import { Refused } from "../../feature/operation.ts";
+import { visibleJson } from "#base/text/visible-text";
+import { Refused } from "#feature/operation";
 import type { ProblemDocument } from "../schemas.ts";
 import { SEND_JSON } from "./body.ts";
 

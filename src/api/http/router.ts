@@ -1,7 +1,7 @@
 import FindMyWay, { type HTTPMethod } from "find-my-way";
-import { oncePer } from "../../base/once-per.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { type Operation, Refused } from "../../feature/operation.ts";
+import { oncePer } from "#base/once-per";
+import type { FeatureContext } from "#feature/feature";
+import { type Operation, Refused } from "#feature/operation";
 
 /** An operation with its running feature. */
 export interface Route {

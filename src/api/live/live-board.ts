@@ -1,8 +1,8 @@
-import type { ProblemAudience } from "../../base/problems/order.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import type { LiveList } from "../../feature/live-list.ts";
+import type { ProblemAudience } from "#base/problems/order";
+import type { Millis } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { LiveList } from "#feature/live-list";
 import type { ItemChange, LiveInterest } from "./live-interest.ts";
 
 /** A smaller drop of an age comes from rounding. */

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 
 /** Slow values of items that a reader does not show wait this long. A guess. */
 export const UNSHOWN_MS = MINUTE_MS;

@@ -1,17 +1,12 @@
-import { BluezRadio } from "../../../firmware-bridge/src/bluetooth/bluez.ts";
-import { createHardware } from "../../../firmware-bridge/src/buses/hardware.ts";
-import { messageOf, withDeadline } from "../../base/time/deadline.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import { systemTimers } from "../../base/time/timers.ts";
-import type { Config } from "../../config/config.ts";
-import type { Finding, LocalNodeState } from "../../doctor/finding.ts";
-import {
-  checkBluetooth,
-  checkCertificate,
-  machineChecks,
-  type NamedCheck,
-} from "../../doctor/machine.ts";
-import { runProgram } from "../../doctor/run-program.ts";
+import { messageOf, withDeadline } from "#base/time/deadline";
+import { SECOND_MS } from "#base/time/time";
+import { systemTimers } from "#base/time/timers";
+import type { Config } from "#config/config";
+import type { Finding, LocalNodeState } from "#doctor/finding";
+import { checkBluetooth, checkCertificate, machineChecks, type NamedCheck } from "#doctor/machine";
+import { runProgram } from "#doctor/run-program";
+import { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
+import { createHardware } from "#firmware-bridge/buses/hardware";
 import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";
 

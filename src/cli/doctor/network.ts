@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { connect } from "node:tls";
-import { createIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
-import { type Address, splitAddress } from "../../base/id.ts";
-import { listenError } from "../../base/network/listen.ts";
-import { messageOf } from "../../base/time/deadline.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import type { Config } from "../../config/config.ts";
-import { type Finding, failure, fine, type LocalNodeState, warning } from "../../doctor/finding.ts";
-import { otherPeers } from "../../trust/joining/other-peers.ts";
+import { type Address, splitAddress } from "#base/id";
+import { listenError } from "#base/network/listen";
+import { messageOf } from "#base/time/deadline";
+import { SECOND_MS } from "#base/time/time";
+import type { Config } from "#config/config";
+import { type Finding, failure, fine, type LocalNodeState, warning } from "#doctor/finding";
+import { createIpNeigh } from "#firmware-bridge/network/ip-neigh";
+import { otherPeers } from "#trust/joining/other-peers";
 
 /** Enough for the handshake of a busy Pi Zero. A guess. */
 const PEER_MS_MAX = 3 * SECOND_MS;

@@ -1,6 +1,6 @@
-import { EXIT } from "../../base/exit.ts";
-import { type Finding, failure, fine, warning } from "../../doctor/finding.ts";
-import type { RunProgram } from "../../doctor/run-program.ts";
+import { EXIT } from "#base/exit";
+import { type Finding, failure, fine, warning } from "#doctor/finding";
+import type { RunProgram } from "#doctor/run-program";
 import { SERVICE } from "../systemctl.ts";
 
 const CHECK = "service";

@@ -14,9 +14,9 @@ import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { create, Parser, type ReadEntry } from "tar";
 import * as v from "valibot";
-import { err, ok, type Result } from "../../base/result.ts";
-import { parseJson } from "../../base/text/json.ts";
-import { syncToDisk } from "../../trust/keys/identity.ts";
+import { err, ok, type Result } from "#base/result";
+import { parseJson } from "#base/text/json";
+import { syncToDisk } from "#trust/keys/identity";
 import { isBackedUp } from "./data-files.ts";
 
 // A backup is a tar file without compression, so it never unpacks to more than its own size.

@@ -11,13 +11,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { ExitError } from "../../base/exit.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { unusable } from "../../mesh/store/check.ts";
-import { STORE_FILE } from "../../mesh/store/header.ts";
-import { acquireLock } from "../../mesh/store/lock.ts";
-import { identityFromPem, KEY_FILE } from "../../trust/keys/identity.ts";
+import { ExitError } from "#base/exit";
+import { err, ok, type Result } from "#base/result";
+import type { Millis } from "#base/time/time";
+import { unusable } from "#mesh/store/check";
+import { STORE_FILE } from "#mesh/store/header";
+import { acquireLock } from "#mesh/store/lock";
+import { identityFromPem, KEY_FILE } from "#trust/keys/identity";
 import {
   CONFIG_FILE,
   FORMAT,

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { ROOT_KEY_FILE } from "../../trust/keys/root-key-file.ts";
+import { ROOT_KEY_FILE } from "#trust/keys/root-key-file";
 
 export const HISTORY_FILE = "history.db";
 

@@ -1,11 +1,11 @@
 import { mkdirSync, rmSync, statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { Service, WriteRefusal } from "../../base/service.ts";
-import { pause } from "../../base/time/deadline.ts";
-import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
-import { STORE_FILE } from "../../mesh/store/header.ts";
-import type { Copyable } from "../../mesh/store/port.ts";
+import { err, ok, type Result } from "#base/result";
+import type { Service, WriteRefusal } from "#base/service";
+import { pause } from "#base/time/deadline";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { STORE_FILE } from "#mesh/store/header";
+import type { Copyable } from "#mesh/store/port";
 import { COPIES_PREFIX, HISTORY_FILE, namesIn } from "./data-files.ts";
 import type { BackupContext } from "./feature.ts";
 import { EXTRACTING } from "./finish-restore.ts";

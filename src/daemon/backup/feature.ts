@@ -3,10 +3,10 @@
 // It writes no table, and sends no data over the network. If the Pi dies in between, the command
 // fails, and the node deletes the copies later.
 
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { operation, orRefuse } from "../../feature/operation.ts";
-import type { Persistence } from "../../mesh/persistence.ts";
-import { historyFeature } from "../../office/history/feature.ts";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { operation, orRefuse } from "#feature/operation";
+import type { Persistence } from "#mesh/persistence";
+import { historyFeature } from "#office/history/feature";
 import type { NodeData } from "../open-data.ts";
 import { DatabaseCopies } from "./database-copies.ts";
 import * as schemas from "./schemas.ts";

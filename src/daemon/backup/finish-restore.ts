@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "../../base/result.ts";
-import { STORE_FILE } from "../../mesh/store/header.ts";
-import { acquireLock } from "../../mesh/store/lock.ts";
-import { syncToDisk } from "../../trust/keys/identity.ts";
+import { err, ok, type Result } from "#base/result";
+import { STORE_FILE } from "#mesh/store/header";
+import { acquireLock } from "#mesh/store/lock";
+import { syncToDisk } from "#trust/keys/identity";
 import { dataFilesIn, namesIn } from "./data-files.ts";
 
 /**

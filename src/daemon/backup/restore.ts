@@ -1,12 +1,12 @@
 import { closeSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "../../base/result.ts";
-import { unusable } from "../../mesh/store/check.ts";
-import { STORE_FILE } from "../../mesh/store/header.ts";
-import { acquireLock } from "../../mesh/store/lock.ts";
-import { identityFromPem, syncToDisk } from "../../trust/keys/identity.ts";
-import { makeFolder } from "../../trust/keys/make-folder.ts";
-import { readMembership } from "../../trust/members/membership-file.ts";
+import { err, ok, type Result } from "#base/result";
+import { unusable } from "#mesh/store/check";
+import { STORE_FILE } from "#mesh/store/header";
+import { acquireLock } from "#mesh/store/lock";
+import { identityFromPem, syncToDisk } from "#trust/keys/identity";
+import { makeFolder } from "#trust/keys/make-folder";
+import { readMembership } from "#trust/members/membership-file";
 import { type Archive, openArchive, readArchive } from "./archive.ts";
 import { asOwner, dataFilesIn, namesIn } from "./data-files.ts";
 import {

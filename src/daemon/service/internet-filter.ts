@@ -1,11 +1,11 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
-import { isInSubnet } from "../../base/ip.ts";
-import { isOnOwnNetwork } from "../../base/network/listen.ts";
-import { isPrivateAddress } from "../../base/network/private-networks.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { type Clock, HOUR_MS } from "../../base/time/time.ts";
-import { plainHost } from "../../mesh/links/pending-connections.ts";
+import { isInSubnet } from "#base/ip";
+import { isOnOwnNetwork } from "#base/network/listen";
+import { isPrivateAddress } from "#base/network/private-networks";
+import { type Fault, fault } from "#base/problems/fault";
+import { type Clock, HOUR_MS } from "#base/time/time";
+import { plainHost } from "#mesh/links/pending-connections";
 
 /**
  * Closes connections from the Internet on all ports of this process, before it reads from them.

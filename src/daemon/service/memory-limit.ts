@@ -5,10 +5,10 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import * as v from "valibot";
-import type { Log } from "../../base/log.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { type Clock, DAY_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import type { Log } from "#base/log";
+import { type Fault, fault } from "#base/problems/fault";
+import { type Clock, DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 
 const MIB = 2 ** 20;
 const CHECK_MS = 5 * SECOND_MS;

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { get as getPlain, type IncomingMessage, type RequestOptions } from "node:http";
 import { get as getSecure } from "node:https";
 import { text } from "node:stream/consumers";
-import { ownerSocket } from "../../api/http/owner-socket.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { ownerSocket } from "#api/http/owner-socket";
+import { SECOND_MS } from "#base/time/time";
 import type { LocalEndpoint } from "./self-check.ts";
 
 const UPDATES_PATH = "/v1/updates";

@@ -1,6 +1,6 @@
-import type { Log } from "../../base/log.ts";
-import type { Result } from "../../base/result.ts";
-import type { Config } from "../../config/config.ts";
+import type { Log } from "#base/log";
+import type { Result } from "#base/result";
+import type { Config } from "#config/config";
 import type { RunningNode } from "../start-node.ts";
 
 /** "failed": no node runs any more. */

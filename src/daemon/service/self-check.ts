@@ -1,9 +1,9 @@
 import { request as askPlain } from "node:http";
 import { request as askSecure } from "node:https";
 import { isIP } from "node:net";
-import { splitListen } from "../../base/id.ts";
-import { machineAddresses } from "../../base/network/listen.ts";
-import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { splitListen } from "#base/id";
+import { machineAddresses } from "#base/network/listen";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 
 /** The node writes every 5 s. After six missed writes it hangs. */
 const STORE_MS_MAX = 30 * SECOND_MS;

@@ -1,6 +1,6 @@
-import type { Log } from "../../base/log.ts";
-import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import type { Log } from "#base/log";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { type Supervisor, statusOf } from "./systemd.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
-import type { Log } from "../../base/log.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { Log } from "#base/log";
+import { type Millis, SECOND_MS } from "#base/time/time";
 
 /** A message takes 6 ms on a desktop. One that takes this long hangs, and is stopped. A guess. */
 const NOTIFY_MS_MAX = 10 * SECOND_MS;

@@ -3,12 +3,12 @@
 
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Log } from "../../base/log.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { isInNetwork, isPushed } from "../../office/devices/devices.ts";
-import { devicesFeature } from "../../office/devices/feature.ts";
+import type { Log } from "#base/log";
+import { SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
+import type { FeatureContext } from "#feature/feature";
+import { isInNetwork, isPushed } from "#office/devices/devices";
+import { devicesFeature } from "#office/devices/feature";
 
 const LOOK_MS = 2 * SECOND_MS;
 const PAGE_CHECK_MS = 10 * SECOND_MS;

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import { replaceKey } from "../../api/client/leaving.ts";
-import { keyOfPassword } from "../../api/client/passwords.ts";
+import { replaceKey } from "#api/client/leaving";
+import { keyOfPassword } from "#api/client/passwords";
 import { signInRequest } from "../connection/own-key.ts";
 import { administer, failure } from "../connection/requests.ts";
 import type { User } from "../connection/user.ts";

@@ -1,5 +1,5 @@
 import { useEffect } from "preact/hooks";
-import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
+import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { showsFirstSteps, useUser } from "../connection/user.ts";
 import { QrCode, useAccessTexts } from "../forms/forms.tsx";

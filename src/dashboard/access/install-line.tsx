@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
-import { packageLine, releaseLine } from "../../trust/members/changes.ts";
-import type { InstallerDocument } from "../../trust/members/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
+import { packageLine, releaseLine } from "#trust/members/changes";
+import type { InstallerDocument } from "#trust/members/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { ownKey } from "../connection/own-key.ts";
 import { documentOf, fetchAs } from "../connection/requests.ts";

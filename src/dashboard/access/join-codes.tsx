@@ -1,12 +1,7 @@
 import { useState } from "preact/hooks";
-import { DAY_MS } from "../../base/time/time.ts";
-import {
-  codeRevocation,
-  dependantsOf,
-  newJoinCode,
-  removeLeftOut,
-} from "../../trust/members/changes.ts";
-import type { JoinCodeDocument, MemberDocument } from "../../trust/members/schemas.ts";
+import { DAY_MS } from "#base/time/time";
+import { codeRevocation, dependantsOf, newJoinCode, removeLeftOut } from "#trust/members/changes";
+import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";

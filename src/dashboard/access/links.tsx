@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { linkUrl } from "../../api/client/keys.ts";
-import { removeLink } from "../../api/client/leaving.ts";
-import { DAY_MS } from "../../base/time/time.ts";
-import type { LinkDocument } from "../../office/access/schemas.ts";
-import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
+import { linkUrl } from "#api/client/keys";
+import { removeLink } from "#api/client/leaving";
+import { DAY_MS } from "#base/time/time";
+import type { LinkDocument } from "#office/access/schemas";
+import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
 import {

@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import { isMapping } from "../../base/settings/values.ts";
-import type { LogDocument } from "../../office/access/schemas.ts";
-import { type AuthoredChange, changeSentences } from "../../office/access/shared/sentence.ts";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
+import { isMapping } from "#base/settings/values";
+import type { LogDocument } from "#office/access/schemas";
+import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
+import type { DeviceDocument } from "#office/devices/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { useAccessTexts, useDocument } from "../forms/forms.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";

@@ -1,8 +1,8 @@
-import { keyOfSeed } from "../../api/client/keys.ts";
-import { keyOfPassword } from "../../api/client/passwords.ts";
-import type { AccessDocument } from "../../office/access/schemas.ts";
-import { recoverySeed } from "../../office/access/shared/recovery-key.ts";
-import { personKey } from "../../office/network/shared/person-name.ts";
+import { keyOfSeed } from "#api/client/keys";
+import { keyOfPassword } from "#api/client/passwords";
+import type { AccessDocument } from "#office/access/schemas";
+import { recoverySeed } from "#office/access/shared/recovery-key";
+import { personKey } from "#office/network/shared/person-name";
 import { ownKey, refusedKey } from "../connection/own-key.ts";
 import {
   ACCESS_PATH,
@@ -64,7 +64,7 @@ export function OwnerPassword({ user, close }: Props) {
           key,
           send: senderOf(fetcherOf(key.secret)),
         };
-        const { nameOwner } = await import("../../api/client/leaving.ts");
+        const { nameOwner } = await import("#api/client/leaving");
         await nameOwner({ office, key: recovery, send }, asOwner, name);
       },
       recovery.secret,

@@ -1,7 +1,7 @@
 // The fields of the forms in which somebody chooses a password.
 
 import { useEffect, useState } from "preact/hooks";
-import { PASSWORD_LENGTH_MIN, proposePassword } from "../../api/client/passwords.ts";
+import { PASSWORD_LENGTH_MIN, proposePassword } from "#api/client/passwords";
 import { type Fields, useAccessTexts } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, SmallButton } from "../parts/controls.tsx";
@@ -62,6 +62,6 @@ export async function isGuessable({
   proposed,
 }: Fields): Promise<boolean> {
   if (proposed && password === proposed) return false;
-  const { isStrongPassword } = await import("../../api/client/password-strength.ts");
+  const { isStrongPassword } = await import("#api/client/password-strength");
   return !isStrongPassword(password, username);
 }

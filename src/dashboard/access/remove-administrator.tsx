@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { type Leaving, previewLeaving, removeAdministrator } from "../../api/client/leaving.ts";
-import { shortId } from "../../base/id.ts";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
+import { type Leaving, previewLeaving, removeAdministrator } from "#api/client/leaving";
+import { shortId } from "#base/id";
+import type { DeviceDocument } from "#office/devices/schemas";
 import { administer, errorText, type WriteResult } from "../connection/requests.ts";
 import { type Fields, Form, useAccessTexts, useDocument } from "../forms/forms.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";

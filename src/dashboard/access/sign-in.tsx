@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { keyOfPassword } from "../../api/client/passwords.ts";
-import type { DemoDocument } from "../../demo/schemas.ts";
-import type { AccessDocument } from "../../office/access/schemas.ts";
+import { keyOfPassword } from "#api/client/passwords";
+import type { DemoDocument } from "#demo/schemas";
+import type { AccessDocument } from "#office/access/schemas";
 import { ownKey, refusedKey, signInRequest } from "../connection/own-key.ts";
 import {
   ACCESS_PATH,

@@ -1,5 +1,5 @@
-import { shortId } from "../../base/id.ts";
-import type { Dependants } from "../../trust/members/changes.ts";
+import { shortId } from "#base/id";
+import type { Dependants } from "#trust/members/changes";
 import type { WriteResult } from "../connection/requests.ts";
 import { Form, useAccessTexts } from "../forms/forms.tsx";
 

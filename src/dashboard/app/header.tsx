@@ -1,5 +1,5 @@
-import { isOfType } from "../../base/problems/fault.ts";
-import type { FoundDocument } from "../../office/devices/schemas.ts";
+import { isOfType } from "#base/problems/fault";
+import type { FoundDocument } from "#office/devices/schemas";
 import { Account } from "../access/account.tsx";
 import type { PageRoute } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
-import type { SetupPage } from "../../base/problems/problem-types.ts";
-import { SETUP_PAGES } from "../../office/settings/shared/setup-pages.ts";
+import type { SetupPage } from "#base/problems/problem-types";
+import { SETUP_PAGES } from "#office/settings/shared/setup-pages";
 
 /** The view that the page shows. It is the part of the address after the "#". */
 export type PageRoute =

@@ -1,13 +1,13 @@
-import type { Problem } from "../../base/problems/problem.ts";
-import type { RecordingDocument } from "../../demo/schemas.ts";
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import type { OutputDocument } from "../../office/control/schemas.ts";
-import type { HostDocument, SubnetDocument } from "../../office/network/schemas.ts";
-import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
-import type { PersonDocument } from "../../office/people/schemas.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import type { SelfDocument } from "../../office/status/schemas.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import type { Problem } from "#base/problems/problem";
+import type { RecordingDocument } from "#demo/schemas";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import type { OutputDocument } from "#office/control/schemas";
+import type { HostDocument, SubnetDocument } from "#office/network/schemas";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import type { PersonDocument } from "#office/people/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { SelfDocument } from "#office/status/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 
 /** The item of each live list that the page reads. */
 export interface Items {

@@ -1,4 +1,4 @@
-import { parseJson } from "../../base/text/json.ts";
+import { parseJson } from "#base/text/json";
 import type { LiveMessage, LiveShow, LiveSnapshot } from "./live-messages.ts";
 import { ownKey } from "./own-key.ts";
 import { liveProtocols } from "./requests.ts";

@@ -1,5 +1,5 @@
-import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
-import type { SelfDocument } from "../../office/status/schemas.ts";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import { Shared } from "../browser/shared.ts";
 import { rememberRoomNames } from "../texts/format.ts";
 import type { Items, LiveMessage } from "./live-messages.ts";

@@ -1,10 +1,10 @@
 // The page's requests. The code that signs is loaded only in a browser that has a key.
 
-import type { Session } from "../../api/client/access.ts";
-import type { ProblemDocument } from "../../api/schemas.ts";
-import type { Change } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { AccessDocument } from "../../office/access/schemas.ts";
+import type { Session } from "#api/client/access";
+import type { ProblemDocument } from "#api/schemas";
+import type { Change } from "#base/change";
+import type { NodeId } from "#base/id";
+import type { AccessDocument } from "#office/access/schemas";
 import type { Texts } from "../texts/english.ts";
 import { askToSignIn, dropKey, isSignedIn, ownKey } from "./own-key.ts";
 import { apiUrl, piFetch } from "./serving-pi.ts";
@@ -79,7 +79,7 @@ export function send(
   return signingIn(() => resultOf(signedFetch(path, optionsOf(method, body))));
 }
 
-type Client = typeof import("../../api/client/access.ts");
+type Client = typeof import("#api/client/access");
 type Steps<T> = (session: Session, client: Client) => Promise<T>;
 
 /** Runs steps of `api/client/access.ts`. It asks to sign in first if nobody has. */
@@ -87,14 +87,14 @@ export function administer<T>(steps: Steps<T>): Promise<WriteResult<T>> {
   return signingIn(() => withSession(steps));
 }
 
-type Edits = typeof import("../../api/client/edits.ts");
+type Edits = typeof import("#api/client/edits");
 
 /** Like `administer`, with the functions that build a change on a signed value. */
 export function withEdits<T>(
   steps: (session: Session, client: Client & Edits) => Promise<T>,
 ): Promise<WriteResult<T>> {
   return administer(async (session, client) =>
-    steps(session, { ...client, ...(await import("../../api/client/edits.ts")) }),
+    steps(session, { ...client, ...(await import("#api/client/edits")) }),
   );
 }
 
@@ -130,7 +130,7 @@ export async function withSession<T>(
   if (secret === undefined) return noKey;
   const send = senderOf(fetcher);
   try {
-    const [client, key] = await Promise.all([import("../../api/client/access.ts"), keyOf(secret)]);
+    const [client, key] = await Promise.all([import("#api/client/access"), keyOf(secret)]);
     const access = (await send("GET", ACCESS_PATH)) as AccessDocument;
     const office = ownKey.value?.office ?? access.office;
     if (key === undefined) return noKey;
@@ -204,7 +204,7 @@ async function bearer(
   request: { readonly method: string; readonly target: string; readonly body: string },
 ): Promise<string> {
   const [{ bearerFor }, key, { challenge }] = await Promise.all([
-    import("../../api/client/bearer.ts"),
+    import("#api/client/bearer"),
     keyOf(secret),
     access.then((reply): Promise<AccessDocument> => reply.json()),
   ]);
@@ -213,7 +213,7 @@ async function bearer(
 }
 
 async function keyOf(secret: string) {
-  return (await import("../../api/client/keys.ts")).keyOfSecret(secret);
+  return (await import("#api/client/keys")).keyOfSecret(secret);
 }
 
 function optionsOf(method: RequestOptions["method"], body: unknown): RequestOptions {

@@ -1,5 +1,5 @@
 // The page belongs to the office: its requests go to whichever Pi sends the live data.
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
 import type { LiveSnapshot } from "./live-messages.ts";
 import type { LiveOffice } from "./office.ts";
 

@@ -1,4 +1,4 @@
-import type { AccessDocument } from "../../office/access/schemas.ts";
+import type { AccessDocument } from "#office/access/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
 import { readStored, store } from "../browser/storage.ts";
 import { floorOfRoom } from "../texts/format.ts";

@@ -1,15 +1,11 @@
 import { useState } from "preact/hooks";
-import { groupBy } from "../../base/group-by.ts";
-import { OUTPUT_KINDS } from "../../base/readings/output.ts";
-import { parseDuration } from "../../base/time/duration.ts";
-import { outputPath, switchChange } from "../../office/control/changes.ts";
-import type {
-  OutputDocument,
-  ReceiptDocument,
-  SwitchableDocument,
-} from "../../office/control/schemas.ts";
-import { explainReason } from "../../office/control/shared/output-reason.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { groupBy } from "#base/group-by";
+import { OUTPUT_KINDS } from "#base/readings/output";
+import { parseDuration } from "#base/time/duration";
+import { outputPath, switchChange } from "#office/control/changes";
+import type { OutputDocument, ReceiptDocument, SwitchableDocument } from "#office/control/schemas";
+import { explainReason } from "#office/control/shared/output-reason";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";

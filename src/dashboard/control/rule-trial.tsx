@@ -1,8 +1,8 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { itemName } from "../../base/settings/values.ts";
-import type { OutputDocument, RuleTrialDocument } from "../../office/control/schemas.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { ruleChange } from "../../office/settings/changes.ts";
+import { itemName } from "#base/settings/values";
+import type { OutputDocument, RuleTrialDocument } from "#office/control/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { ruleChange } from "#office/settings/changes";
 import { change, errorText, send } from "../connection/requests.ts";
 import { SecondaryButton, Select, submitting } from "../parts/controls.tsx";
 import { type Locale, useLocale } from "../texts/locale.ts";

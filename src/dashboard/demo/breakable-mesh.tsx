@@ -1,6 +1,6 @@
 import "./breakable-mesh.css";
-import type { DemoDocument } from "../../demo/schemas.ts";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { DemoDocument } from "#demo/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import type { PiLink } from "../mesh/mesh-layout.ts";
 import { type DividedMesh, MeshPicture } from "../mesh/mesh-picture.tsx";

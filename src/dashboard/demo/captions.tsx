@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { DemoDocument, DemoEvent } from "../../demo/schemas.ts";
+import type { DemoDocument, DemoEvent } from "#demo/schemas";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { useDemoTexts } from "./demo-texts.ts";

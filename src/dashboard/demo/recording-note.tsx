@@ -1,4 +1,4 @@
-import type { RecordingDocument } from "../../demo/schemas.ts";
+import type { RecordingDocument } from "#demo/schemas";
 import { useLocale } from "../texts/locale.ts";
 import { useDemoTexts } from "./demo-texts.ts";
 

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { DemoDocument } from "../../demo/schemas.ts";
+import type { DemoDocument } from "#demo/schemas";
 import { useInterval } from "../browser/use-now.ts";
 import { fetchDocument, send } from "../connection/requests.ts";
 

@@ -1,9 +1,9 @@
 import "../forms/settings-form.css";
 import { useState } from "preact/hooks";
-import { patchBetween, type Values } from "../../base/settings/values.ts";
-import { MINUTE_MS } from "../../base/time/time.ts";
-import { deviceChange, newDeviceId, passwordChange } from "../../office/devices/changes.ts";
-import type { DeviceSettings, PlatformDocument } from "../../office/devices/schemas.ts";
+import { patchBetween, type Values } from "#base/settings/values";
+import { MINUTE_MS } from "#base/time/time";
+import { deviceChange, newDeviceId, passwordChange } from "#office/devices/changes";
+import type { DeviceSettings, PlatformDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { failure, withEdits } from "../connection/requests.ts";

@@ -1,4 +1,4 @@
-import type { Values } from "../../base/settings/values.ts";
+import type { Values } from "#base/settings/values";
 import type { IconName } from "../parts/icon.tsx";
 import type { addEnglish } from "../texts/add-english.ts";
 

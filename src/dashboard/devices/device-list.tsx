@@ -1,10 +1,10 @@
 import { compareNames } from "../texts/format.ts";
 import "./devices.css";
 import { useMemo, useState } from "preact/hooks";
-import { groupBy } from "../../base/group-by.ts";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
-import { signalQuality } from "../../office/devices/shared/signal.ts";
-import type { ReadingDocument } from "../../office/rooms/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { signalQuality } from "#office/devices/shared/signal";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { addDeviceHref, deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { outputLabel } from "../control/outputs.tsx";

@@ -1,11 +1,11 @@
 import { useState } from "preact/hooks";
-import { isBooleanKind, isRoomKind } from "../../base/readings/kind.ts";
-import { DEVICE_NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
-import { calibrated, removalChanges, withChannel } from "../../office/devices/changes.ts";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
-import { sensorChoice } from "../../office/rooms/changes.ts";
-import type { ReadingDocument } from "../../office/rooms/schemas.ts";
-import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
+import { isBooleanKind, isRoomKind } from "#base/readings/kind";
+import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { calibrated, removalChanges, withChannel } from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { sensorChoice } from "#office/rooms/changes";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";

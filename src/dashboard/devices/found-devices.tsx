@@ -1,8 +1,8 @@
 import { useMemo, useRef, useState } from "preact/hooks";
-import { isOfType } from "../../base/problems/fault.ts";
-import { OUTPUT_KINDS } from "../../base/readings/output.ts";
-import { deviceChange, passwordChange } from "../../office/devices/changes.ts";
-import type { DeviceSettings, FoundDocument } from "../../office/devices/schemas.ts";
+import { isOfType } from "#base/problems/fault";
+import { OUTPUT_KINDS } from "#base/readings/output";
+import { deviceChange, passwordChange } from "#office/devices/changes";
+import type { DeviceSettings, FoundDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { withEdits } from "../connection/requests.ts";

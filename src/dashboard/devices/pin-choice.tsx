@@ -1,6 +1,6 @@
 import "./pin-choice.css";
 import { useState } from "preact/hooks";
-import type { PinDocument } from "../../office/devices/schemas.ts";
+import type { PinDocument } from "#office/devices/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useForm } from "../forms/form-context.ts";
 import { isYes } from "../forms/form-schema.ts";

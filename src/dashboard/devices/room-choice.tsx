@@ -1,6 +1,6 @@
 import { useRef, useState } from "preact/hooks";
-import { ROOM_NAME_LENGTH_MAX, roomKey } from "../../base/text/room-name.ts";
-import { newRoomChanges } from "../../office/rooms/changes.ts";
+import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
+import { newRoomChanges } from "#office/rooms/changes";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
 import { useDeviceTexts } from "./use-devices.ts";

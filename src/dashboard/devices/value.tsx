@@ -1,4 +1,4 @@
-import type { RoomReadingDocument } from "../../office/rooms/schemas.ts";
+import type { RoomReadingDocument } from "#office/rooms/schemas";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 

@@ -1,4 +1,4 @@
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
 
 type Placed = Pick<RoomDocument, "floor" | "building">;
 

@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { Received } from "../connection/office.ts";
 import { type Option, Select, SmallButton } from "../parts/controls.tsx";
 import type { Texts } from "../texts/english.ts";

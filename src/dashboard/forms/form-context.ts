@@ -1,6 +1,6 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
-import type { InputMistake } from "../../base/settings/mistake.ts";
+import type { InputMistake } from "#base/settings/mistake";
 import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "./settings-texts.ts";
 

@@ -1,4 +1,4 @@
-import { SECRET_NAME, secretHint, type Values } from "../../base/settings/values.ts";
+import { SECRET_NAME, secretHint, type Values } from "#base/settings/values";
 
 /** The part of JSON Schema that describes the settings. */
 export interface FormSchema {

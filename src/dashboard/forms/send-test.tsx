@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { TestResultDocument } from "../../integrations/schemas.ts";
+import type { TestResultDocument } from "#integrations/schemas";
 import { errorText, send } from "../connection/requests.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import { unitOf } from "../../base/readings/kind.ts";
-import { secretHint, type Values } from "../../base/settings/values.ts";
+import { unitOf } from "#base/readings/kind";
+import { secretHint, type Values } from "#base/settings/values";
 import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { itemName, mappingOf, type Values, withValue } from "../../base/settings/values.ts";
+import { itemName, mappingOf, type Values, withValue } from "#base/settings/values";
 import { focusOnOpen, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { useForm } from "./form-context.ts";
 import {

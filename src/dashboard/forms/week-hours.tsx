@@ -1,5 +1,5 @@
 import "./week-hours.css";
-import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
+import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { useLocale } from "../texts/locale.ts";
 import { settingsTexts } from "./settings-texts.ts";
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import type uPlot from "uplot";
-import { isBooleanKind } from "../../base/readings/kind.ts";
+import { isBooleanKind } from "#base/readings/kind";
 import type { ReadingKind } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import type { RoomSeries } from "./history.ts";

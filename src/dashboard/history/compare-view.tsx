@@ -1,7 +1,7 @@
 import "./compare.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { ROOM_KINDS, type RoomKind } from "../../base/readings/kind.ts";
-import type { OfficeHistoryDocument } from "../../office/history/schemas.ts";
+import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
+import type { OfficeHistoryDocument } from "#office/history/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";
 import { RadioButtons, Select } from "../parts/controls.tsx";

@@ -1,4 +1,4 @@
-import type { HistoryDocument } from "../../office/history/schemas.ts";
+import type { HistoryDocument } from "#office/history/schemas";
 import { nodeNowMs, readTime } from "../browser/node-clock.ts";
 import { signedFetch } from "../connection/requests.ts";
 import type { ReadingKind } from "../texts/format.ts";

@@ -1,10 +1,10 @@
 // A hundred lines in one chart can't be told apart, so each room is a strip of colours.
 
 import { useMemo, useState } from "preact/hooks";
-import { groupBy } from "../../base/group-by.ts";
-import { isBooleanKind } from "../../base/readings/kind.ts";
-import type { OfficeHistoryDocument } from "../../office/history/schemas.ts";
-import { figuresOfPoints } from "../../office/history/shared/point-figures.ts";
+import { groupBy } from "#base/group-by";
+import { isBooleanKind } from "#base/readings/kind";
+import type { OfficeHistoryDocument } from "#office/history/schemas";
+import { figuresOfPoints } from "#office/history/shared/point-figures";
 import { roomHref } from "../browser/route.ts";
 import { compareNames, roomText } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";

@@ -1,4 +1,4 @@
-import type { HistorySpaceDocument } from "../../office/status/schemas.ts";
+import type { HistorySpaceDocument } from "#office/status/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useLocale } from "../texts/locale.ts";
 

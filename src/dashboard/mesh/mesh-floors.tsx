@@ -1,7 +1,7 @@
 import type { ComponentChildren, RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeDocument } from "#office/nodes/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { compareNames, roomName } from "../texts/format.ts";

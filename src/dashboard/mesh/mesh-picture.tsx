@@ -1,8 +1,8 @@
 import { useShared } from "../browser/shared.ts";
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
-import { groupBy } from "../../base/group-by.ts";
-import type { MeshDocument, NodeDocument } from "../../office/nodes/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { isOfficeLost, type LiveOffice } from "../connection/office.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames } from "../texts/format.ts";

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref } from "../browser/route.ts";
 import { cutLine, type PiLink, ringLayout, ringPath } from "./mesh-layout.ts";
 import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";

@@ -1,4 +1,4 @@
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref } from "../browser/route.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";

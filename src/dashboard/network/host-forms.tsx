@@ -1,7 +1,7 @@
 import { useId, useState } from "preact/hooks";
-import { labelChange } from "../../office/network/changes.ts";
-import { HOST_NAME_LENGTH_MAX, type HostDocument } from "../../office/network/schemas.ts";
-import { phoneChange } from "../../office/people/changes.ts";
+import { labelChange } from "#office/network/changes";
+import { HOST_NAME_LENGTH_MAX, type HostDocument } from "#office/network/schemas";
+import { phoneChange } from "#office/people/changes";
 import { change, type WriteResult } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";

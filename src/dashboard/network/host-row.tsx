@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { HostDocument } from "../../office/network/schemas.ts";
+import type { HostDocument } from "#office/network/schemas";
 import { memo } from "../browser/memo.ts";
 import { may, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";

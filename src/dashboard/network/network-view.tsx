@@ -1,6 +1,6 @@
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
-import { type HostDocument, newestFirst } from "../../office/network/schemas.ts";
+import { type HostDocument, newestFirst } from "#office/network/schemas";
 import { HOST_FILTERS, type HostFilter } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { askToSignIn } from "../connection/own-key.ts";

@@ -1,4 +1,4 @@
-import type { SubnetDocument } from "../../office/network/schemas.ts";
+import type { SubnetDocument } from "#office/network/schemas";
 import { subnetKey } from "../connection/office.ts";
 import { compareNames } from "../texts/format.ts";
 import { useNetworkTexts } from "./network-texts.ts";

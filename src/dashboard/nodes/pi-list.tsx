@@ -1,4 +1,4 @@
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { memo } from "../browser/memo.ts";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import { currentAge, useTimedText } from "../browser/use-now.ts";

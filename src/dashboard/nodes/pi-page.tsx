@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import { NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import type { FindingDocument } from "../../doctor/schemas.ts";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
+import { NAME_LENGTH_MAX } from "#base/readings/reading";
+import { roomKey } from "#base/text/room-name";
+import type { FindingDocument } from "#doctor/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change } from "../connection/requests.ts";

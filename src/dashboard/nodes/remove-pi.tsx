@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
-import type { Dependants } from "../../trust/members/changes.ts";
-import type { MemberDocument, SignedEntryDocument } from "../../trust/members/schemas.ts";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
+import type { Dependants } from "#trust/members/changes";
+import type { MemberDocument, SignedEntryDocument } from "#trust/members/schemas";
 import { StayingPis } from "../access/staying-pis.tsx";
 import { ADD_PI_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -33,9 +33,7 @@ export function RemovePi({ office, pi, removed }: Props) {
 
   const remove = (members: readonly MemberDocument[], keep: readonly string[]) =>
     administer(async (session, client) => {
-      const { lastHistoryChange, removal, removeLeftOut } = await import(
-        "../../trust/members/changes.ts"
-      );
+      const { lastHistoryChange, removal, removeLeftOut } = await import("#trust/members/changes");
       const choice = { signer: session.key.id, keep, successor: successor || undefined };
       // The successor gets the name and the room that the person sees.
       const { name, room } = pi;
@@ -61,7 +59,7 @@ export function RemovePi({ office, pi, removed }: Props) {
     if (!confirm(question)) return;
 
     const found = await administer(async ({ send }) => {
-      const { dependantsOf } = await import("../../trust/members/changes.ts");
+      const { dependantsOf } = await import("#trust/members/changes");
       const listed = (await send("GET", "/v1/members")) as readonly MemberDocument[];
       // A successor gets the name and the room that the person sees.
       const { name, room } = pi;

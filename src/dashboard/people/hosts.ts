@@ -1,4 +1,4 @@
-import type { HostDocument } from "../../office/network/schemas.ts";
+import type { HostDocument } from "#office/network/schemas";
 import { plainText } from "../parts/plain-text.ts";
 import type { Texts } from "../texts/english.ts";
 

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
-import { phoneChange } from "../../office/people/changes.ts";
-import type { CallerDocument } from "../../office/people/schemas.ts";
+import { phoneChange } from "#office/people/changes";
+import type { CallerDocument } from "#office/people/schemas";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import {

@@ -1,5 +1,5 @@
-import type { HostDocument } from "../../office/network/schemas.ts";
-import { phoneChange } from "../../office/people/changes.ts";
+import type { HostDocument } from "#office/network/schemas";
+import { phoneChange } from "#office/people/changes";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, type WriteResult } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";

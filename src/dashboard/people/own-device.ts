@@ -1,4 +1,4 @@
-import type { CallerDocument } from "../../office/people/schemas.ts";
+import type { CallerDocument } from "#office/people/schemas";
 import { Shared } from "../browser/shared.ts";
 import type { WriteResult } from "../connection/requests.ts";
 

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import { removalChanges, renameChanges } from "../../office/people/changes.ts";
-import type { PersonDocument, RegistrationDocument } from "../../office/people/schemas.ts";
+import { removalChanges, renameChanges } from "#office/people/changes";
+import type { PersonDocument, RegistrationDocument } from "#office/people/schemas";
 import { useScrollTo } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";

@@ -1,9 +1,9 @@
 // Registers devices. The Pi keeps a phone's code in a cookie, which scripts can't read and Safari
 // does not delete after a week.
 
-import { isPrivateMac } from "../../base/mac.ts";
-import { CODE_DIGITS, codeOf, phoneChange } from "../../office/people/changes.ts";
-import type { CallerDocument } from "../../office/people/schemas.ts";
+import { isPrivateMac } from "#base/mac";
+import { CODE_DIGITS, codeOf, phoneChange } from "#office/people/changes";
+import type { CallerDocument } from "#office/people/schemas";
 import { isSignedIn } from "../connection/own-key.ts";
 import { changeIfAllowed, fetchWithCookie, type WriteResult } from "../connection/requests.ts";
 import { ownDevice, restoredName } from "./own-device.ts";

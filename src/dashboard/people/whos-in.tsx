@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { PersonDocument } from "../../office/people/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { PersonDocument } from "#office/people/schemas";
 import { networkHref } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";

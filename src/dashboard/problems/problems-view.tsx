@@ -1,9 +1,9 @@
 import "./problems.css";
-import { groupBy } from "../../base/group-by.ts";
-import { isOfType } from "../../base/problems/fault.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import { rulesOf } from "../../base/problems/problem-types.ts";
-import { problemSentence } from "../../base/problems/sentence.ts";
+import { groupBy } from "#base/group-by";
+import { isOfType } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { rulesOf } from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
 import { deviceHref, networkHref, piHref, roomHref, setupHref } from "../browser/route.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Icon } from "../parts/icon.tsx";

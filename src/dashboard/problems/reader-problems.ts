@@ -2,10 +2,10 @@
 
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
-import { groupBy } from "../../base/group-by.ts";
-import { inOrder, isFor, type ProblemAudience } from "../../base/problems/order.ts";
-import type { Problem, ProblemSubject } from "../../base/problems/problem.ts";
-import { problemTitle } from "../../office/alerts/shared/title.ts";
+import { groupBy } from "#base/group-by";
+import { inOrder, isFor, type ProblemAudience } from "#base/problems/order";
+import type { Problem, ProblemSubject } from "#base/problems/problem";
+import { problemTitle } from "#office/alerts/shared/title";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";

@@ -1,6 +1,6 @@
-import { isOfType } from "../../base/problems/fault.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import type { ProblemType } from "../../base/problems/problem-types.ts";
+import { isOfType } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import type { ProblemType } from "#base/problems/problem-types";
 
 /** The problems that a room shows in its values, by a colour or a word. The first one wins. */
 const LOOKS = [

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import { groupBy } from "../../base/group-by.ts";
-import type { ReportDocument, ReportFigures } from "../../office/report/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { ReportDocument, ReportFigures } from "#office/report/schemas";
 import { roomHref } from "../browser/route.ts";
 import { hasSeveralFloors } from "../floors/floor-key.ts";
 import { floorTitle } from "../floors/floors.tsx";

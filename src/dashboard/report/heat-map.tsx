@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { ReportFigures } from "../../office/report/schemas.ts";
+import { groupBy } from "#base/group-by";
+import type { ReportFigures } from "#office/report/schemas";
 import { useLocale } from "../texts/locale.ts";
 import { reportEnglish } from "../texts/report-english.ts";
 import { reportPortuguese } from "../texts/report-portuguese.ts";

@@ -1,9 +1,9 @@
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { localDate } from "../../base/time/week.ts";
-import type { ReportDocument } from "../../office/report/schemas.ts";
-import { findingSentences } from "../../office/report/shared/findings.ts";
-import { periodOf, type ReportPeriod } from "../../office/report/shared/period.ts";
+import { localDate } from "#base/time/week";
+import type { ReportDocument } from "#office/report/schemas";
+import { findingSentences } from "#office/report/shared/findings";
+import { periodOf, type ReportPeriod } from "#office/report/shared/period";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";

@@ -1,4 +1,4 @@
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
+import type { BookingsDocument } from "#office/calendars/schemas";
 import { useTimedText } from "../browser/use-now.ts";
 import { useLocale } from "../texts/locale.ts";
 import { bookedUntil, isOutdated } from "./presence.ts";

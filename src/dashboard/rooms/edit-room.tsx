@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { may, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";

@@ -1,4 +1,4 @@
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import type { Texts } from "../texts/english.ts";

@@ -1,18 +1,13 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { itemName } from "../../base/settings/values.ts";
+import { itemName } from "#base/settings/values";
 import {
   PICTURE_BYTES_MAX,
   PICTURES_MAX,
   pictureChanges,
   pictureSlot,
   placeChange,
-} from "../../office/rooms/changes.ts";
-import type {
-  PlanDocument,
-  PlanPicture,
-  PlanPlace,
-  RoomDocument,
-} from "../../office/rooms/schemas.ts";
+} from "#office/rooms/changes";
+import type { PlanDocument, PlanPicture, PlanPlace, RoomDocument } from "#office/rooms/schemas";
 import { roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";

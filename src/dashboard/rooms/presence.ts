@@ -1,5 +1,5 @@
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { Texts } from "../texts/english.ts";
 
 /** The state of a room in words. Undefined if it has no calendar, motion sensor or counter. */

@@ -1,10 +1,10 @@
-import { isOfType } from "../../base/problems/fault.ts";
-import { ROOM_KINDS } from "../../base/readings/kind.ts";
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import type { OutputDocument } from "../../office/control/schemas.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { isOfType } from "#base/problems/fault";
+import { ROOM_KINDS } from "#base/readings/kind";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import type { OutputDocument } from "#office/control/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { adviceIn } from "#office/settings/shared/ready-rules";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { memo } from "../browser/memo.ts";
 import { addDeviceHref, roomHref } from "../browser/route.ts";
 import { currentAge, useTimedText } from "../browser/use-now.ts";

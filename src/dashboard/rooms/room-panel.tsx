@@ -2,11 +2,11 @@
 
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import type { Change } from "../../base/change.ts";
-import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
-import { calendarChange } from "../../office/calendars/changes.ts";
-import type { FeedCheckDocument } from "../../office/calendars/schemas.ts";
-import type { RoomChangesDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import type { Change } from "#base/change";
+import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import { calendarChange } from "#office/calendars/changes";
+import type { FeedCheckDocument } from "#office/calendars/schemas";
+import type { RoomChangesDocument, RoomDocument } from "#office/rooms/schemas";
 import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, type FailedRequest, send, withEdits } from "../connection/requests.ts";

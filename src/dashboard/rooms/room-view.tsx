@@ -1,6 +1,6 @@
 import type { RenderableProps } from "preact";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { adviceIn } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import { may, useUser } from "../connection/user.ts";
 import { outputsIn, RoomOutputs } from "../control/outputs.tsx";

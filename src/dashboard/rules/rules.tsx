@@ -1,9 +1,9 @@
 import { type Option, Select } from "../parts/controls.tsx";
 import "./rules.css";
 import { useState } from "preact/hooks";
-import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "../../base/readings/kind.ts";
-import { itemName, mappingOf, withValue } from "../../base/settings/values.ts";
-import { adviceIn, READY_RULES } from "../../office/settings/shared/ready-rules.ts";
+import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "#base/readings/kind";
+import { itemName, mappingOf, withValue } from "#base/settings/values";
+import { adviceIn, READY_RULES } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import { useForm } from "../forms/form-context.ts";
 import { controlFor } from "../forms/form-schema.ts";

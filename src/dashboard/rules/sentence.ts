@@ -1,7 +1,7 @@
-import { RULE_DAYS } from "../../base/readings/advice-rule.ts";
-import { isBooleanKind, type Kind, unitOf } from "../../base/readings/kind.ts";
-import type { Values } from "../../base/settings/values.ts";
-import { adviceIn } from "../../office/settings/shared/ready-rules.ts";
+import { RULE_DAYS } from "#base/readings/advice-rule";
+import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
+import type { Values } from "#base/settings/values";
+import { adviceIn } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";

@@ -1,8 +1,8 @@
 import { useProblems } from "../problems/reader-problems.ts";
 import { lookOf } from "../problems/room-look.ts";
 import "./door-sign.css";
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import type { PlanDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
 import type { LiveOffice } from "../connection/office.ts";

@@ -1,5 +1,5 @@
-import type { BookingsDocument } from "../../office/calendars/schemas.ts";
-import type { PlanDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 
 /** Nobody walks to a room that is booked this soon. A guess. */
 const FREE_MS_MIN = 10 * 60_000;

@@ -1,7 +1,7 @@
 import "./wall.css";
 import { useEffect, useState } from "preact/hooks";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { lastingUrl } from "../../office/status/shared/lasting-url.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { lastingUrl } from "#office/status/shared/lasting-url";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { applySettings } from "../browser/preferences.ts";
 import { roomHref } from "../browser/route.ts";

@@ -1,9 +1,9 @@
 import { useRef, useState } from "preact/hooks";
-import type { AnswerDocument } from "../../office/ask/schemas.ts";
-import { targetChange } from "../../office/rooms/changes.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { turnChanges } from "../../office/thermostats/changes.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import type { AnswerDocument } from "#office/ask/schemas";
+import { targetChange } from "#office/rooms/changes";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { turnChanges } from "#office/thermostats/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { change, errorText, fetchDocument, resultOf, signedFetch } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
@@ -130,7 +130,7 @@ async function withThermostat(done: string, room: string, { format, settings }: 
   const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
   const thermostat = all?.find((one) => one.room === room);
   if (thermostat === undefined) return done;
-  const { explainThermostat } = await import("../../base/readings/thermostat.ts");
+  const { explainThermostat } = await import("#base/readings/thermostat");
   const why = explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees });
   return `${done}. ${why}`;
 }

@@ -1,7 +1,7 @@
-import { editDistance } from "../../base/text/edits.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
-import type { HostDocument } from "../../office/network/schemas.ts";
+import { editDistance } from "#base/text/edits";
+import { nameOfRoomKey } from "#base/text/room-name";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { HostDocument } from "#office/network/schemas";
 import { deviceHref, networkHref, piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { hasSeveralFloors } from "../floors/floor-key.ts";

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { DeviceDocument } from "../../office/devices/schemas.ts";
+import type { DeviceDocument } from "#office/devices/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";

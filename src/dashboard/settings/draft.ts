@@ -1,4 +1,4 @@
-import type { Values } from "../../base/settings/values.ts";
+import type { Values } from "#base/settings/values";
 import { Shared } from "../browser/shared.ts";
 
 /** The settings with the person's changes, and those that the person began with. */

@@ -5,8 +5,8 @@ import {
   type Values,
   valueAt,
   withValue,
-} from "../../base/settings/values.ts";
-import type { SettingsDocument } from "../../office/settings/schemas.ts";
+} from "#base/settings/values";
+import type { SettingsDocument } from "#office/settings/schemas";
 import { useForm } from "../forms/form-context.ts";
 import { type FormSchema, typeOfItem } from "../forms/form-schema.ts";
 import { SecondaryButton } from "../parts/controls.tsx";

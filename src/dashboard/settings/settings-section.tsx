@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
-import { mappingOf, type Values, withValue } from "../../base/settings/values.ts";
-import { sectionOf } from "../../office/settings/shared/setup-pages.ts";
+import { mappingOf, type Values, withValue } from "#base/settings/values";
+import { sectionOf } from "#office/settings/shared/setup-pages";
 import { useForm } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Fields, List, Mistake } from "../forms/settings-form.tsx";

@@ -1,9 +1,9 @@
 import "../forms/settings-form.css";
 import "./setup.css";
 import { useMemo } from "preact/hooks";
-import type { SetupPage } from "../../base/problems/problem-types.ts";
-import { rulesOf } from "../../base/problems/problem-types.ts";
-import { SETUP_PAGES, SETUP_SECTIONS } from "../../office/settings/shared/setup-pages.ts";
+import type { SetupPage } from "#base/problems/problem-types";
+import { rulesOf } from "#base/problems/problem-types";
+import { SETUP_PAGES, SETUP_SECTIONS } from "#office/settings/shared/setup-pages";
 import { AccessPage } from "../access/access-page.tsx";
 import { Account } from "../access/account.tsx";
 import { setupHref } from "../browser/route.ts";

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Change } from "../../base/change.ts";
+import type { Change } from "#base/change";
 import {
   isMapping,
   itemName,
@@ -7,11 +7,11 @@ import {
   patchBetween,
   type Values,
   withValue,
-} from "../../base/settings/values.ts";
-import { visibleText } from "../../base/text/visible-text.ts";
-import { keepingVisitorsData } from "../../office/settings/changes.ts";
-import type { SettingsDocument } from "../../office/settings/schemas.ts";
-import { pagesOf } from "../../office/settings/shared/setup-pages.ts";
+} from "#base/settings/values";
+import { visibleText } from "#base/text/visible-text";
+import { keepingVisitorsData } from "#office/settings/changes";
+import type { SettingsDocument } from "#office/settings/schemas";
+import { pagesOf } from "#office/settings/shared/setup-pages";
 import { useShared } from "../browser/shared.ts";
 import { useInterval } from "../browser/use-now.ts";
 import {

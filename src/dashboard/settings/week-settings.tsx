@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import { type Values, withValue } from "../../base/settings/values.ts";
-import { WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
+import { type Values, withValue } from "#base/settings/values";
+import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { useForm } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Mistake } from "../forms/settings-form.tsx";

@@ -1,6 +1,6 @@
-import { forEachKind } from "../../base/readings/kind.ts";
-import { ENGLISH_KINDS } from "../../base/readings/kinds-english.ts";
-import type { TargetDocument } from "../../office/rooms/schemas.ts";
+import { forEachKind } from "#base/readings/kind";
+import { ENGLISH_KINDS } from "#base/readings/kinds-english";
+import type { TargetDocument } from "#office/rooms/schemas";
 
 const plural = (count: number, one: string, many: string) => `${count} ${count === 1 ? one : many}`;
 

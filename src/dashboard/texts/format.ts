@@ -1,7 +1,7 @@
-import type { Unit } from "../../base/readings/kind.ts";
-import { isBooleanKind, KINDS, UNITS, unitOf } from "../../base/readings/kind.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type { ReadingDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import type { Unit } from "#base/readings/kind";
+import { isBooleanKind, KINDS, UNITS, unitOf } from "#base/readings/kind";
+import { nameOfRoomKey } from "#base/text/room-name";
+import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { PageSettings } from "../browser/preferences.ts";
 import type { Texts } from "./english.ts";

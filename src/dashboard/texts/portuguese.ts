@@ -1,5 +1,5 @@
-import { forEachKind } from "../../base/readings/kind.ts";
-import { PORTUGUESE_KINDS } from "../../base/readings/kinds-portuguese.ts";
+import { forEachKind } from "#base/readings/kind";
+import { PORTUGUESE_KINDS } from "#base/readings/kinds-portuguese";
 import type { Texts } from "./english.ts";
 
 const plural = (count: number, one: string, many: string) => `${count} ${count === 1 ? one : many}`;

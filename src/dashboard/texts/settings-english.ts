@@ -1,4 +1,4 @@
-import type { MistakeType } from "../../base/settings/mistake.ts";
+import type { MistakeType } from "#base/settings/mistake";
 
 /** The texts of the office settings, which are loaded with them. */
 export const settingsEnglish = {

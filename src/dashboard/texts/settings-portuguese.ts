@@ -1,4 +1,4 @@
-import type { MistakeType } from "../../base/settings/mistake.ts";
+import type { MistakeType } from "#base/settings/mistake";
 import type { SettingsPhrases } from "./settings-english.ts";
 
 /** As spoken in Portugal. */

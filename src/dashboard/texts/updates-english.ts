@@ -1,4 +1,4 @@
-import type { PiUpdateState } from "../../office/updates/schemas.ts";
+import type { PiUpdateState } from "#office/updates/schemas";
 
 const states: Record<PiUpdateState, string> = {
   current: "Nothing to install",

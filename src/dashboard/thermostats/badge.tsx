@@ -1,7 +1,7 @@
 // The part of a thermostat that cards and the wall show too. The rest is loaded with the room.
 
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { Icon } from "../parts/icon.tsx";
 import { useLocale } from "../texts/locale.ts";
 

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useLocale } from "../texts/locale.ts";
 
@@ -10,7 +10,7 @@ export function runsWhileEmpty({ occupancy }: RoomDocument, { action }: Thermost
 }
 
 /** The sentences are too long for the start page, which seldom needs one. */
-const loadSentences = () => import("../../base/readings/thermostat.ts");
+const loadSentences = () => import("#base/readings/thermostat");
 
 /** Says on a card why an empty room is heated or cooled. */
 export function EmptyReason({ thermostat }: { readonly thermostat: ThermostatDocument }) {

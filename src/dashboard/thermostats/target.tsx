@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { VISITOR_TARGETS } from "../../base/readings/target-value.ts";
-import { targetChange } from "../../office/rooms/changes.ts";
-import type { AnyTargetDocument, RoomDocument } from "../../office/rooms/schemas.ts";
+import { VISITOR_TARGETS } from "#base/readings/target-value";
+import { targetChange } from "#office/rooms/changes";
+import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
 import { change, errorText } from "../connection/requests.ts";

@@ -1,11 +1,11 @@
 import "./thermostat.css";
 import type { RenderableProps } from "preact";
 import { useRef, useState } from "preact/hooks";
-import type { Change } from "../../base/change.ts";
-import { explainThermostat, type Preset } from "../../base/readings/thermostat.ts";
-import type { RoomDocument } from "../../office/rooms/schemas.ts";
-import { modeChange, presetChange, shownUsualChanges } from "../../office/thermostats/changes.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import type { Change } from "#base/change";
+import { explainThermostat, type Preset } from "#base/readings/thermostat";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { modeChange, presetChange, shownUsualChanges } from "#office/thermostats/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";

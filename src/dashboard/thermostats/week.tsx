@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
-import { DAY_MS, MINUTE_MS } from "../../base/time/time.ts";
-import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "../../base/time/week.ts";
-import { hoursChange } from "../../office/thermostats/changes.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
+import { hoursChange } from "#office/thermostats/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
 import { change } from "../connection/requests.ts";

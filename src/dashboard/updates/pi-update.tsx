@@ -1,7 +1,7 @@
 import "./updates.css";
-import type { NodeDocument } from "../../office/nodes/schemas.ts";
-import { restartChange } from "../../office/updates/changes.ts";
-import type { PiUpdateDocument } from "../../office/updates/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
+import { restartChange } from "#office/updates/changes";
+import type { PiUpdateDocument } from "#office/updates/schemas";
 import { change } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";

@@ -1,16 +1,12 @@
 import "./updates.css";
-import { itemName } from "../../base/settings/values.ts";
+import { itemName } from "#base/settings/values";
 import {
   cancelChanges,
   resumeChanges,
   rolloutVersion,
   updateChange,
-} from "../../office/updates/changes.ts";
-import type {
-  PiUpdateDocument,
-  PiUpdateState,
-  UpdatesDocument,
-} from "../../office/updates/schemas.ts";
+} from "#office/updates/changes";
+import type { PiUpdateDocument, PiUpdateState, UpdatesDocument } from "#office/updates/schemas";
 import { piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change } from "../connection/requests.ts";

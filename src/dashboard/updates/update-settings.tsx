@@ -1,7 +1,7 @@
 import "./updates.css";
 import { useState } from "preact/hooks";
-import { automaticChange } from "../../office/updates/changes.ts";
-import type { UpdatesDocument } from "../../office/updates/schemas.ts";
+import { automaticChange } from "#office/updates/changes";
+import type { UpdatesDocument } from "#office/updates/schemas";
 import { InstallLine } from "../access/install-line.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";

@@ -1,4 +1,4 @@
-import type { UpdatesDocument } from "../../office/updates/schemas.ts";
+import type { UpdatesDocument } from "#office/updates/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useLocale } from "../texts/locale.ts";
 import { updatesEnglish } from "../texts/updates-english.ts";

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { Readable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { CsvError, parse } from "csv-parse";
-import { isPlausible } from "../../base/readings/kind.ts";
+import { isPlausible } from "#base/readings/kind";
 import { CellError, type RecordedRow, RowReader } from "./rows.ts";
 import { dateFormsOf } from "./times.ts";
 

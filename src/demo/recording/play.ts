@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { groupBy } from "../../base/group-by.ts";
-import { isHistoryKind } from "../../base/readings/kind.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { deviceChange, newDeviceId } from "../../office/devices/changes.ts";
-import { bucketOf, toSteps } from "../../office/history/storage/bucket.ts";
-import { newRoomChanges } from "../../office/rooms/changes.ts";
+import { groupBy } from "#base/group-by";
+import { isHistoryKind } from "#base/readings/kind";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { deviceChange, newDeviceId } from "#office/devices/changes";
+import { bucketOf, toSteps } from "#office/history/storage/bucket";
+import { newRoomChanges } from "#office/rooms/changes";
 import { type DemoPi, writeSeries } from "../past.ts";
 import type { PiProcess } from "../pi-process.ts";
 import { appoint, READING_MS, RECOVERY_SECRET, send } from "../play-office.ts";

@@ -2,7 +2,7 @@
 
 import { readFile, stat } from "node:fs/promises";
 import { basename } from "node:path";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { SECOND_MS } from "#base/time/time";
 import type { RecordingDocument } from "../schemas.ts";
 import { readCsv } from "./csv.ts";
 import { daysToShift, shifted, spanOfTracks } from "./shift.ts";

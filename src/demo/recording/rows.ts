@@ -1,8 +1,8 @@
-import { convertUnit } from "../../base/readings/convert-unit.ts";
-import { isBooleanKind, isKind, KIND_NAMES, type Kind, unitOf } from "../../base/readings/kind.ts";
-import { nearest } from "../../base/text/nearest.ts";
-import { isRoomName, ROOM_NAME_LENGTH_MAX } from "../../base/text/room-name.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { convertUnit } from "#base/readings/convert-unit";
+import { isBooleanKind, isKind, KIND_NAMES, type Kind, unitOf } from "#base/readings/kind";
+import { nearest } from "#base/text/nearest";
+import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import type { Millis } from "#base/time/time";
 import { parseTime } from "./times.ts";
 
 const REQUIRED = ["time", "room", "kind", "value"] as const;

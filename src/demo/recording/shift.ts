@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS, type Millis } from "../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import { daysLater } from "./times.ts";
 import { inOrder, type Track, valueAt } from "./tracks.ts";
 

@@ -1,4 +1,4 @@
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
 
 const CLOCK = /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:[.,]\d+)?)? ?([AP]M)? ?(Z|UTC|[+-][\d:]+)?$/;
 const YEAR_FIRST = /^(?<year>\d{4})[-/](?<month>\d\d?)[-/](?<day>\d\d?)$/;

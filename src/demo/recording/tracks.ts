@@ -1,12 +1,12 @@
-import { groupBy } from "../../base/group-by.ts";
-import { isBooleanKind, type Kind } from "../../base/readings/kind.ts";
-import { DEVICE_NAME_LENGTH_MAX } from "../../base/readings/reading.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { newDeviceId } from "../../office/devices/changes.ts";
-import { freshMs } from "../../office/devices/stored-readings.ts";
-import { HOLD_MS_MAX } from "../../office/history/readings.ts";
-import { valueOfVotes } from "../../office/rooms/room-rule.ts";
+import { groupBy } from "#base/group-by";
+import { isBooleanKind, type Kind } from "#base/readings/kind";
+import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { roomKey } from "#base/text/room-name";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { newDeviceId } from "#office/devices/changes";
+import { freshMs } from "#office/devices/stored-readings";
+import { HOLD_MS_MAX } from "#office/history/readings";
+import { valueOfVotes } from "#office/rooms/room-rule";
 import type { RecordedRow } from "./rows.ts";
 
 /** This share of a sensor's pauses is at most its usual one. The others may be gaps. */

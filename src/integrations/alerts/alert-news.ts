@@ -1,9 +1,9 @@
 // When alerts and their ends are due. Every Pi times the problems, and only the announcer sends.
 
-import { groupBy } from "../../base/group-by.ts";
-import { isOfType } from "../../base/problems/fault.ts";
-import { type Problem, partsOfProblemId } from "../../base/problems/problem.ts";
-import { DAY_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { groupBy } from "#base/group-by";
+import { isOfType } from "#base/problems/fault";
+import { type Problem, partsOfProblemId } from "#base/problems/problem";
+import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { fitting, type News, type NewsSource } from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
 import { Conditions, isAmong } from "../news.ts";

@@ -1,11 +1,11 @@
 // The messages about problems, in the office's language and degrees.
 
-import { groupBy } from "../../base/group-by.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import type { ProblemType } from "../../base/problems/problem-types.ts";
-import { problemSentence } from "../../base/problems/sentence.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import { problemTitle } from "../../office/alerts/shared/title.ts";
+import { groupBy } from "#base/group-by";
+import type { Problem } from "#base/problems/problem";
+import type { ProblemType } from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
+import { nameOfRoomKey } from "#base/text/room-name";
+import { problemTitle } from "#office/alerts/shared/title";
 import type { IntegrationContext } from "../context.ts";
 import { harmless } from "../notifier.ts";
 

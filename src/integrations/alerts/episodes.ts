@@ -1,9 +1,9 @@
 // How long each problem has lasted. Short failures add up, so a Pi with a weak power supply is
 // announced although it is never off for long.
 
-import { type Problem, partsOfProblemId } from "../../base/problems/problem.ts";
-import { LASTING_MS, rulesOf } from "../../base/problems/problem-types.ts";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { type Problem, partsOfProblemId } from "#base/problems/problem";
+import { LASTING_MS, rulesOf } from "#base/problems/problem-types";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 
 /** A shorter gap counts as part of the problem: another Pi may be taking over. A guess. */
 const GAP_MS = MINUTE_MS;

@@ -1,6 +1,6 @@
-import { rendezvous } from "../../base/rendezvous.ts";
-import type { Service } from "../../base/service.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { rendezvous } from "#base/rendezvous";
+import type { Service } from "#base/service";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { IntegrationContext } from "../context.ts";
 import { pauseMs } from "../delivery.ts";
 import type { ChatQuestion, ChatService } from "./service.ts";

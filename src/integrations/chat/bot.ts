@@ -1,7 +1,7 @@
-import type { NodeId } from "../../base/id.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { rendezvous } from "../../base/rendezvous.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import { rendezvous } from "#base/rendezvous";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { IntegrationContext } from "../context.ts";
 import { type Delivery, type Failure, pauseMs, REFUSED_MS } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";

@@ -1,8 +1,8 @@
-import { isOfType } from "../../base/problems/fault.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import { visibleLines } from "../../base/text/visible-text.ts";
-import { answerQuestion } from "../../office/ask/ask.ts";
-import { askView } from "../../office/ask/view.ts";
+import { isOfType } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { visibleLines } from "#base/text/visible-text";
+import { answerQuestion } from "#office/ask/ask";
+import { askView } from "#office/ask/view";
 import type { IntegrationContext } from "../context.ts";
 import { harmless } from "../notifier.ts";
 

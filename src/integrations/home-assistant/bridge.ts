@@ -1,7 +1,7 @@
-import { reasonOf } from "../../base/http-request.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { rendezvous } from "../../base/rendezvous.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { reasonOf } from "#base/http-request";
+import { type Fault, fault } from "#base/problems/fault";
+import { rendezvous } from "#base/rendezvous";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Connection, IntegrationContext } from "../context.ts";
 import { Attempts, pauseMs } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";

@@ -1,5 +1,5 @@
-import { reasonOf } from "../../base/http-request.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { reasonOf } from "#base/http-request";
+import { SECOND_MS } from "#base/time/time";
 import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "../mqtt/login.ts";
 import type { MqttSettings } from "./settings.ts";
 

@@ -1,7 +1,7 @@
-import type { Result } from "../../base/result.ts";
-import type { WriteRefusal } from "../../base/service.ts";
-import { BY_MQTT } from "../../office/people/phones.ts";
-import type { RoomView } from "../../office/rooms/views.ts";
+import type { Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import { BY_MQTT } from "#office/people/phones";
+import type { RoomView } from "#office/rooms/views";
 import type { NodeServices } from "../context.ts";
 import type { BrokerMessage } from "./broker.ts";
 import { type MqttAccess, targetKinds } from "./devices.ts";

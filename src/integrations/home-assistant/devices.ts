@@ -1,13 +1,13 @@
-import { groupBy } from "../../base/group-by.ts";
-import { isBooleanKind, isSlowKind, type Kind } from "../../base/readings/kind.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type { OutputView } from "../../office/control/output-views.ts";
-import { channelOf, deviceOfSensor } from "../../office/devices/changes.ts";
-import type { NodeView } from "../../office/nodes/nodes.ts";
-import type { PersonDocument } from "../../office/people/schemas.ts";
-import { ROOM_STATES, roomState } from "../../office/rooms/room-state.ts";
-import type { ReadingView, RoomView } from "../../office/rooms/views.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { groupBy } from "#base/group-by";
+import { isBooleanKind, isSlowKind, type Kind } from "#base/readings/kind";
+import { nameOfRoomKey } from "#base/text/room-name";
+import type { OutputView } from "#office/control/output-views";
+import { channelOf, deviceOfSensor } from "#office/devices/changes";
+import type { NodeView } from "#office/nodes/nodes";
+import type { PersonDocument } from "#office/people/schemas";
+import { ROOM_STATES, roomState } from "#office/rooms/room-state";
+import type { ReadingView, RoomView } from "#office/rooms/views";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import {
   type Component,
   flagComponent,

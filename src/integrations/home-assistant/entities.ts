@@ -1,7 +1,7 @@
-import { isBooleanKind, KINDS, type Kind, UNITS } from "../../base/readings/kind.ts";
-import { ENGLISH_KINDS } from "../../base/readings/kinds-english.ts";
-import { VISITOR_TARGETS } from "../../base/readings/target-value.ts";
-import type { ThermostatDocument } from "../../office/thermostats/schemas.ts";
+import { isBooleanKind, KINDS, type Kind, UNITS } from "#base/readings/kind";
+import { ENGLISH_KINDS } from "#base/readings/kinds-english";
+import { VISITOR_TARGETS } from "#base/readings/target-value";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import type { Topics } from "./topics.ts";
 
 /**

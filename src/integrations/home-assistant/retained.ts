@@ -1,4 +1,4 @@
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Component } from "./entities.ts";
 import type { Topics } from "./topics.ts";
 

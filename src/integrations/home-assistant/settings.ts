@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { typed } from "../../base/settings/mistake.ts";
+import { typed } from "#base/settings/mistake";
 import {
   brokerUrl,
   flagAs,
@@ -8,7 +8,7 @@ import {
   optional,
   text,
   withDefault,
-} from "../../base/settings/schema-values.ts";
+} from "#base/settings/schema-values";
 import { rule } from "../common-settings.ts";
 
 /** Topics are joined with more parts, so they neither begin nor end with a slash. */

@@ -1,4 +1,4 @@
-import { isRoomKind, type Kind } from "../../base/readings/kind.ts";
+import { isRoomKind, type Kind } from "#base/readings/kind";
 
 /** A valid object id (`TOPIC_MATCHER` in Home Assistant's `mqtt/discovery.py`). */
 const OBJECT_ID_PATTERN = /^[a-zA-Z0-9_-]+$/;

@@ -1,8 +1,8 @@
 import { Point } from "@influxdata/influxdb-client";
-import type { Kind } from "../../base/readings/kind.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { deviceOfSensor } from "../../office/devices/changes.ts";
-import type { ReadingView } from "../../office/rooms/views.ts";
+import type { Kind } from "#base/readings/kind";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { deviceOfSensor } from "#office/devices/changes";
+import type { ReadingView } from "#office/rooms/views";
 
 /** The values of one sensor at one time. */
 export interface InfluxPoint {

@@ -1,8 +1,8 @@
-import { type HttpReply, reasonOf, request } from "../../base/http-request.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { rendezvous } from "../../base/rendezvous.ts";
-import { atMost } from "../../base/time/deadline.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type HttpReply, reasonOf, request } from "#base/http-request";
+import { type Fault, fault } from "#base/problems/fault";
+import { rendezvous } from "#base/rendezvous";
+import { atMost } from "#base/time/deadline";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Connection, IntegrationContext } from "../context.ts";
 import { Attempts, deliveryOf, type Failure, pauseMs } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";

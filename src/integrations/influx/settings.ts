@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { typed } from "../../base/settings/mistake.ts";
+import { typed } from "#base/settings/mistake";
 import {
   httpUrl,
   mapping,
@@ -9,7 +9,7 @@ import {
   timerDuration,
   withDefault,
   withoutSlash,
-} from "../../base/settings/schema-values.ts";
+} from "#base/settings/schema-values";
 import { rule, token } from "../common-settings.ts";
 
 const URL_EXAMPLE = "http://influx.local:8086";

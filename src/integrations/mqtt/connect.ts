@@ -1,8 +1,8 @@
 // Loaded with the first connection. The bundle gives the names of a CommonJS package only to static
 // imports such as this one.
 import { connect as connectClient, type IClientOptions, type MqttClient } from "mqtt";
-import { systemAuthorities } from "../../base/network/authorities.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { systemAuthorities } from "#base/network/authorities";
+import { SECOND_MS } from "#base/time/time";
 import { MESSAGE_BYTES_MAX } from "./login.ts";
 
 /** The library collects a packet of up to 256 MB before it looks at its length. */

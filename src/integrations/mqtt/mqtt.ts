@@ -1,11 +1,11 @@
 import type { MqttClient } from "mqtt";
-import type { OpenDeviceBroker, Subscription } from "../../base/device-broker.ts";
-import { reasonOf } from "../../base/http-request.ts";
-import { fault } from "../../base/problems/fault.ts";
-import { FaultError } from "../../base/problems/fault-error.ts";
-import { messageOf, withDeadline } from "../../base/time/deadline.ts";
-import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
-import { systemTimers } from "../../base/time/timers.ts";
+import type { OpenDeviceBroker, Subscription } from "#base/device-broker";
+import { reasonOf } from "#base/http-request";
+import { fault } from "#base/problems/fault";
+import { FaultError } from "#base/problems/fault-error";
+import { messageOf, withDeadline } from "#base/time/deadline";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { systemTimers } from "#base/time/timers";
 import type { IntegrationContext } from "../context.ts";
 import { DELIVERED } from "../delivery.ts";
 import { documentOf, type Sender } from "../notifier.ts";

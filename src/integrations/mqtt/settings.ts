@@ -1,12 +1,12 @@
 import * as v from "valibot";
-import { typed } from "../../base/settings/mistake.ts";
+import { typed } from "#base/settings/mistake";
 import {
   brokerUrl,
   mqttTopicName,
   optional,
   text,
   withDefault,
-} from "../../base/settings/schema-values.ts";
+} from "#base/settings/schema-values";
 import { announcement, rule } from "../common-settings.ts";
 
 /** Announcements to an MQTT topic. `home-assistant` publishes the state of the mesh. */

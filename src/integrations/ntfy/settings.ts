@@ -1,5 +1,5 @@
 import type * as v from "valibot";
-import { httpUrl, optional } from "../../base/settings/schema-values.ts";
+import { httpUrl, optional } from "#base/settings/schema-values";
 import { announcement, token } from "../common-settings.ts";
 
 export const ntfy = announcement("ntfy", {

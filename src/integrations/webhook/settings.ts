@@ -1,5 +1,5 @@
 import type * as v from "valibot";
-import { httpUrl, optional, text } from "../../base/settings/schema-values.ts";
+import { httpUrl, optional, text } from "#base/settings/schema-values";
 import { announcement } from "../common-settings.ts";
 
 export const webhook = announcement("webhook", {

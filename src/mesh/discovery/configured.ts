@@ -1,8 +1,8 @@
-import { type Address, parseAddress } from "../../base/id.ts";
-import type { Log } from "../../base/log.ts";
-import { jittered, type Random } from "../../base/random.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import { type Address, parseAddress } from "#base/id";
+import type { Log } from "#base/log";
+import { jittered, type Random } from "#base/random";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { Discovery, Hint } from "./discovery-port.ts";
 
 /** First pause before the configured peers are dialled again. It doubles up to the last. */

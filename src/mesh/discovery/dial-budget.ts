@@ -1,6 +1,6 @@
-import { type Address, type NodeId, splitAddress } from "../../base/id.ts";
-import { setNewest } from "../../base/set-newest.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Address, type NodeId, splitAddress } from "#base/id";
+import { setNewest } from "#base/set-newest";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Peer } from "../protocol/overlay/messages.ts";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 

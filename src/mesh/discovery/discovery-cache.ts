@@ -1,6 +1,6 @@
-import type { Address, NodeId } from "../../base/id.ts";
-import { setNewest } from "../../base/set-newest.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { Address, NodeId } from "#base/id";
+import { setNewest } from "#base/set-newest";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import type { Hint } from "./discovery-port.ts";
 import { type AdvertisedNode, TTL_S } from "./records.ts";

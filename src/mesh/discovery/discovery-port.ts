@@ -1,4 +1,4 @@
-import type { Address, NodeId } from "../../base/id.ts";
+import type { Address, NodeId } from "#base/id";
 
 /** Addresses at which a node may be reachable. Hints are not trusted, only dialled. */
 export interface Hint {

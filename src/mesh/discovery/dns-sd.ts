@@ -1,10 +1,10 @@
-import { Counters } from "../../base/counters.ts";
-import { splitAddress } from "../../base/id.ts";
-import type { Log } from "../../base/log.ts";
-import { jittered, type Random } from "../../base/random.ts";
-import { pause } from "../../base/time/deadline.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import { Counters } from "#base/counters";
+import { splitAddress } from "#base/id";
+import type { Log } from "#base/log";
+import { jittered, type Random } from "#base/random";
+import { pause } from "#base/time/deadline";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { DiscoveryCache } from "./discovery-cache.ts";
 import type {
   AnnouncedServer,

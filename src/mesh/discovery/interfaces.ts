@@ -1,10 +1,10 @@
 import { isIP, isIPv4 } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces, uptime } from "node:os";
-import { isInSubnet, isLinkLocal } from "../../base/ip.ts";
-import { isContainerInterface } from "../../base/network/container-interface.ts";
-import { machineAddresses } from "../../base/network/listen.ts";
-import { textOrEmpty } from "../../base/optional-file.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { isInSubnet, isLinkLocal } from "#base/ip";
+import { isContainerInterface } from "#base/network/container-interface";
+import { machineAddresses } from "#base/network/listen";
+import { textOrEmpty } from "#base/optional-file";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** One address of a network interface, used to find neighbours. */
 export interface InterfaceAddress {

@@ -1,9 +1,9 @@
 import type { Socket } from "node:dgram";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { type Address, addressOf, keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
-import { machineAddresses } from "../../base/network/listen.ts";
-import { textOrEmpty } from "../../base/optional-file.ts";
-import { setNewest } from "../../base/set-newest.ts";
+import { type Address, addressOf, keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
+import { machineAddresses } from "#base/network/listen";
+import { textOrEmpty } from "#base/optional-file";
+import { setNewest } from "#base/set-newest";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import { NODES_MAX } from "./discovery-cache.ts";
 import type { Discovery, DiscoveryState, Hint, ServiceAnnouncement } from "./discovery-port.ts";

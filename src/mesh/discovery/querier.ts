@@ -1,6 +1,6 @@
 import type { Answer } from "dns-packet";
-import { jittered, sample } from "../../base/random.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { jittered, sample } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { CachedInstance } from "./discovery-cache.ts";
 import { knownAnswer, lower, SERVICE_TYPE } from "./records.ts";
 import type { SegmentParts } from "./responder.ts";

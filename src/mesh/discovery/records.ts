@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import type { Answer } from "dns-packet";
-import { groupBy } from "../../base/group-by.ts";
-import { type Address, addressOf, type NodeId, parseAddress, parseNodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
+import { groupBy } from "#base/group-by";
+import { type Address, addressOf, type NodeId, parseAddress, parseNodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import {
   ANY_MESH,

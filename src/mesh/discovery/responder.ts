@@ -1,7 +1,7 @@
 import type { Answer, Question } from "dns-packet";
-import { jittered, type Random } from "../../base/random.ts";
-import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import { jittered, type Random } from "#base/random";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { isSameRecord, lower, SERVICE_TYPE, TTL_S, ttlOf } from "./records.ts";
 import type { IncomingPacket, PacketBudget, SegmentSender } from "./socket.ts";
 

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import type { Answer, Question } from "dns-packet";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { NameRival, OfficeHost } from "./discovery-port.ts";
 import { type InterfaceAddress, isLinkLocalAddress, listensAt } from "./interfaces.ts";
 import { lower, ttlOf } from "./records.ts";

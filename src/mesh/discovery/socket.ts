@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
 import type { Packet } from "dns-packet";
 import type { MulticastDNS, Options } from "multicast-dns";
-import type { Millis } from "../../base/time/time.ts";
-import { TokenBucket } from "../../base/token-bucket.ts";
+import type { Millis } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 import { type InterfaceAddress, isFromSegment } from "./interfaces.ts";
 import { checkPackets } from "./packet-check.ts";
 

@@ -1,5 +1,5 @@
-import { Counters } from "../../base/counters.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { Counters } from "#base/counters";
+import { SECOND_MS } from "#base/time/time";
 import { ConfiguredPeers } from "./configured.ts";
 import type {
   AnnouncedServer,

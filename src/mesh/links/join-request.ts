@@ -1,5 +1,5 @@
-import type { Address } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import type { Address } from "#base/id";
+import { err, ok, type Result } from "#base/result";
 import type { IncomingConnection } from "./listener.ts";
 import { HANDSHAKE_MS_MAX, JOIN_MESSAGE_BYTES_MAX, JOIN_PATH, type JoinResponder } from "./port.ts";
 import {

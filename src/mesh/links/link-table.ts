@@ -1,5 +1,5 @@
-import type { NodeId } from "../../base/id.ts";
-import type { Millis } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
 import { type ConnectionInfo, PeerConnection, type Pipe } from "./peer-connection.ts";
 import {
   FRAME_BYTES_MAX,

@@ -1,5 +1,5 @@
-import type { Address, NodeId } from "../../base/id.ts";
-import { err, type Result } from "../../base/result.ts";
+import type { Address, NodeId } from "#base/id";
+import { err, type Result } from "#base/result";
 import {
   HELLO_BYTES_MAX,
   type Initiator,

@@ -1,5 +1,5 @@
-import type { Address, NodeId } from "../../base/id.ts";
-import type { Result } from "../../base/result.ts";
+import type { Address, NodeId } from "#base/id";
+import type { Result } from "#base/result";
 
 /** Which end opened a link. It decides which of two simultaneous links stays. */
 export type Initiator = "self" | "peer";

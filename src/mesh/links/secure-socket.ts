@@ -6,8 +6,8 @@ import {
   type TLSSocket,
 } from "node:tls";
 import WebSocket from "ws";
-import { type Address, type NodeId, nodeIdOfKey, splitAddress } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import { type Address, type NodeId, nodeIdOfKey, splitAddress } from "#base/id";
+import { err, ok, type Result } from "#base/result";
 import {
   isSentToPeer,
   type PeerConnection,

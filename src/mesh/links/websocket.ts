@@ -1,7 +1,7 @@
 import type { SecureContext, TLSSocket } from "node:tls";
 import type WebSocket from "ws";
-import type { Address, NodeId } from "../../base/id.ts";
-import type { Log } from "../../base/log.ts";
+import type { Address, NodeId } from "#base/id";
+import type { Log } from "#base/log";
 import { receiveJoinRequest } from "./join-request.ts";
 import { LinkTable } from "./link-table.ts";
 import { type IncomingConnection, MeshListener } from "./listener.ts";

@@ -1,5 +1,5 @@
 import SQLite from "better-sqlite3";
-import { err, ok, type Result } from "../../base/result.ts";
+import { err, ok, type Result } from "#base/result";
 import { codeOf } from "./failure.ts";
 import { pin } from "./pin.ts";
 

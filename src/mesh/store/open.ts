@@ -1,7 +1,7 @@
 import { chmodSync, closeSync, mkdirSync, openSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Log } from "../../base/log.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import type { Log } from "#base/log";
+import { err, ok, type Result } from "#base/result";
 import { connect, Damage, NewerSchema, type StoreConnection } from "./connection.ts";
 import { codeOf, failureOf, probeDisk } from "./failure.ts";
 import { acquireLock } from "./lock.ts";

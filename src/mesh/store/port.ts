@@ -1,6 +1,6 @@
-import type { Address, NodeId } from "../../base/id.ts";
-import type { Result } from "../../base/result.ts";
-import type { Millis } from "../../base/time/time.ts";
+import type { Address, NodeId } from "#base/id";
+import type { Result } from "#base/result";
+import type { Millis } from "#base/time/time";
 
 /**
  * "durable": on the disk when `commit` returns. Used for everything that people set.

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
-import type { Address, NodeId } from "../../base/id.ts";
+import type { Address, NodeId } from "#base/id";
 import { named } from "./migrations.ts";
 import { pin } from "./pin.ts";
 import type { Batch, OriginChange, Snapshot, StoredEntry } from "./port.ts";

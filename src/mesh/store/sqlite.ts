@@ -1,8 +1,8 @@
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Log } from "../../base/log.ts";
-import { statOf } from "../../base/optional-file.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import type { Log } from "#base/log";
+import { statOf } from "#base/optional-file";
+import { err, ok, type Result } from "#base/result";
 import { connect, type StoreConnection } from "./connection.ts";
 import { copyDatabase } from "./copy.ts";
 import { codeOf, failureOf, invalidatesConnection } from "./failure.ts";

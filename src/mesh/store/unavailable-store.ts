@@ -1,8 +1,8 @@
 import { accessSync, constants, copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Log, silentLog } from "../../base/log.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import { type Log, silentLog } from "#base/log";
+import { err, ok, type Result } from "#base/result";
 import { codeOf, probeDisk } from "./failure.ts";
 import { STORE_FILE } from "./header.ts";
 import { openStore } from "./open.ts";

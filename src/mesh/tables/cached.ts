@@ -1,4 +1,4 @@
-import { oncePer } from "../../base/once-per.ts";
+import { oncePer } from "#base/once-per";
 import type { WatchedKeys } from "../protocol/replica/key-listeners.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 

@@ -1,5 +1,5 @@
-import { type NodeId, parseNodeId } from "../../base/id.ts";
-import { isName } from "../../base/readings/reading.ts";
+import { type NodeId, parseNodeId } from "#base/id";
+import { isName } from "#base/readings/reading";
 
 /** Converts the key of a table's row to the text after `TABLE/` in an entry's key, and back. */
 export interface KeyShape<K> {

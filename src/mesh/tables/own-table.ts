@@ -1,9 +1,9 @@
-import { bytes, type Field, mapped, type RecordCodec } from "../../base/bytes/tlv.ts";
-import { keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { ok, type Result } from "../../base/result.ts";
-import type { WriteRefusal } from "../../base/service.ts";
-import type { Millis } from "../../base/time/time.ts";
+import { bytes, type Field, mapped, type RecordCodec } from "#base/bytes/tlv";
+import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { ok, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import type { Millis } from "#base/time/time";
 import type { Entry } from "../protocol/replica/entry.ts";
 import type { HeldEntry, OriginState } from "../protocol/replica/origin-state.ts";
 import type { Replica } from "../protocol/replica/replica.ts";

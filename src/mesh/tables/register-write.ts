@@ -1,9 +1,9 @@
 // One write of a register: how it is stored, and which of several writes wins.
 
-import { bytes, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { SALT_BYTES, type SignedChange } from "../../base/change.ts";
-import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
-import { WALL_MS_MAX } from "../../base/time/time.ts";
+import { bytes, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { SALT_BYTES, type SignedChange } from "#base/change";
+import { type NodeId, nodeIdOfKey } from "#base/id";
+import { WALL_MS_MAX } from "#base/time/time";
 import { compareTexts } from "../protocol/crdt/lattice.ts";
 import {
   compareVersioned,

@@ -1,6 +1,6 @@
-import type { NodeId } from "../../base/id.ts";
-import type { Urgency } from "../../base/service.ts";
-import type { Millis } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import type { Urgency } from "#base/service";
+import type { Millis } from "#base/time/time";
 import type { Entry } from "../protocol/replica/entry.ts";
 import { tableNameOf } from "../protocol/replica/keys-by-table.ts";
 import type { Replica, Withdrawal } from "../protocol/replica/replica.ts";

@@ -1,7 +1,7 @@
-import type { NodeId } from "../../base/id.ts";
-import { err, type Result } from "../../base/result.ts";
-import type { WriteRefusal } from "../../base/service.ts";
-import type { Clock, Millis } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { err, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import type { Clock, Millis } from "#base/time/time";
 import type { Entry } from "../protocol/replica/entry.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 import type { Durability, StoreFailure } from "../store/port.ts";

@@ -1,4 +1,4 @@
-import type { Service } from "../../base/service.ts";
+import type { Service } from "#base/service";
 import type { NodeContext } from "../node-context.ts";
 import type { AnyRegister } from "./register.ts";
 

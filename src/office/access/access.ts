@@ -1,9 +1,9 @@
-import type { Change } from "../../base/change.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { Caller, RequestSender } from "../../feature/caller.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { Refused } from "../../feature/operation.ts";
-import { administrator, linkTable } from "../../feature/writers.ts";
+import type { Change } from "#base/change";
+import { err, ok, type Result } from "#base/result";
+import type { Caller, RequestSender } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import { administrator, linkTable } from "#feature/writers";
 import { peopleFeature } from "../people/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { carryChanges, hasEnded, LINK_ENDED, signHere, vouchFor } from "./changes.ts";

@@ -1,9 +1,9 @@
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Service } from "../../base/service.ts";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { administratorsTable } from "../../feature/writers.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { administratorsTable } from "#feature/writers";
+import type { NodeContext } from "#mesh/node-context";
+import { ONLY } from "#mesh/tables/keys";
 import { nodeName } from "../nodes/nodes.ts";
 
 /** Each Pi waits a random part of this, times the number of Pis, so that few make the same copy. */

@@ -1,6 +1,6 @@
 // Stores the changes that people ask this Pi for. Each function throws `Refused`.
 
-import { equalBytes } from "../../base/bytes/bytes.ts";
+import { equalBytes } from "#base/bytes/bytes";
 import {
   AHEAD_MS_MAX,
   bytesToSign,
@@ -10,18 +10,18 @@ import {
   type Signer,
   valueHash,
   withRevocations,
-} from "../../base/change.ts";
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { err } from "../../base/result.ts";
-import { CLOCK_SET_S, SECOND_MS } from "../../base/time/time.ts";
-import type { CallingHost } from "../../feature/caller.ts";
-import type { ChangeAsker, FeatureContext } from "../../feature/feature.ts";
-import { orRefuse, Refused } from "../../feature/operation.ts";
-import { administrator, linkTable } from "../../feature/writers.ts";
-import { type AnyRegister, heldSigners, notAllowed } from "../../mesh/tables/register.ts";
-import { encodeSigned } from "../../mesh/tables/register-write.ts";
-import { explainWriteFailure } from "../../mesh/tables/table.ts";
+} from "#base/change";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { err } from "#base/result";
+import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
+import type { CallingHost } from "#feature/caller";
+import type { ChangeAsker, FeatureContext } from "#feature/feature";
+import { orRefuse, Refused } from "#feature/operation";
+import { administrator, linkTable } from "#feature/writers";
+import { type AnyRegister, heldSigners, notAllowed } from "#mesh/tables/register";
+import { encodeSigned } from "#mesh/tables/register-write";
+import { explainWriteFailure } from "#mesh/tables/table";
 import { wallMsForEnds } from "../nodes/office-clock.ts";
 import { visitorAddress } from "../people/phones.ts";
 import { logWrites } from "./log.ts";

@@ -5,7 +5,7 @@
 // When a Pi dies, the changes that it carried stay. When a Pi withdraws one, another Pi copies it.
 // When the first Pi dies, the owner can still fetch the recovery key through the others.
 
-import type { Feature } from "../../feature/feature.ts";
+import type { Feature } from "#feature/feature";
 import { Access } from "./access.ts";
 import { CarrierWatch } from "./carrier-watch.ts";
 import { accessOperations } from "./operations.ts";

@@ -3,15 +3,15 @@
 //
 // A hold is in this Pi's memory only. If it ends before the removal, all Pis agree again.
 
-import type { NodeId } from "../../base/id.ts";
-import type { Service } from "../../base/service.ts";
-import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
-import { Refused } from "../../feature/operation.ts";
-import { administrator, linkTable, ownerTable } from "../../feature/writers.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
-import { heldSigners, type RegisterWrite } from "../../mesh/tables/register.ts";
-import { decodeWrite, encodeSigned } from "../../mesh/tables/register-write.ts";
+import type { NodeId } from "#base/id";
+import type { Service } from "#base/service";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { Refused } from "#feature/operation";
+import { administrator, linkTable, ownerTable } from "#feature/writers";
+import type { NodeContext } from "#mesh/node-context";
+import { ONLY } from "#mesh/tables/keys";
+import { heldSigners, type RegisterWrite } from "#mesh/tables/register";
+import { decodeWrite, encodeSigned } from "#mesh/tables/register-write";
 
 /** The holds end this long after the owner's last step. A guess. */
 export const HOLD_MS = 2 * MINUTE_MS;

@@ -1,27 +1,27 @@
 // The log of who changed what through which Pi. A row holds the signed change, which readers check.
 // So a hacked Pi can leave out what came through it, but can't invent an administrator's change.
 
-import { equalBytes } from "../../base/bytes/bytes.ts";
+import { equalBytes } from "#base/bytes/bytes";
 import {
   bytesToSign,
   linkRevocation,
   SALT_BYTES,
   type SignedChange,
   valueHash,
-} from "../../base/change.ts";
-import { type NodeId, nodeIdOfKey } from "../../base/id.ts";
-import type { Stamp } from "../../base/time/hlc.ts";
-import { instant } from "../../feature/fields.ts";
-import { administrator, linkTable } from "../../feature/writers.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import type { AnyRegister } from "../../mesh/tables/register.ts";
+} from "#base/change";
+import { type NodeId, nodeIdOfKey } from "#base/id";
+import type { Stamp } from "#base/time/hlc";
+import { instant } from "#feature/fields";
+import { administrator, linkTable } from "#feature/writers";
+import type { NodeContext } from "#mesh/node-context";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import type { AnyRegister } from "#mesh/tables/register";
 import {
   decodeWrite,
   encodeSigned,
   type StoredWrite,
   writeRecord,
-} from "../../mesh/tables/register-write.ts";
+} from "#mesh/tables/register-write";
 import { ownersByMac } from "../network/owners.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { BY_MQTT, isIpAddress } from "../people/phones.ts";

@@ -1,11 +1,11 @@
 import { base64urlnopad } from "@scure/base";
 import * as v from "valibot";
-import { fromBase64url } from "../../base/bytes/bytes.ts";
-import { type SignedChange, valueHash } from "../../base/change.ts";
-import { meets } from "../../feature/caller.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { instant, list, optionalField, textParameter } from "../../feature/fields.ts";
-import { type Call, type Operation, operation, Refused } from "../../feature/operation.ts";
+import { fromBase64url } from "#base/bytes/bytes";
+import { type SignedChange, valueHash } from "#base/change";
+import { meets } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { instant, list, optionalField, textParameter } from "#feature/fields";
+import { type Call, type Operation, operation, Refused } from "#feature/operation";
 import {
   administrator,
   EXAMPLE_KEY,
@@ -13,9 +13,9 @@ import {
   listedAdministrators,
   ownerTable,
   recoveryKeyTable,
-} from "../../feature/writers.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
-import type { AnyRegister } from "../../mesh/tables/register.ts";
+} from "#feature/writers";
+import { ONLY } from "#mesh/tables/keys";
+import type { AnyRegister } from "#mesh/tables/register";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Access } from "./access.ts";

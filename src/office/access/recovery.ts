@@ -1,9 +1,9 @@
-import type { Service } from "../../base/service.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { orRefuse, Refused } from "../../feature/operation.ts";
-import { ownerTable, type Person, recoveryKeyTable } from "../../feature/writers.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import type { Service } from "#base/service";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { orRefuse, Refused } from "#feature/operation";
+import { ownerTable, type Person, recoveryKeyTable } from "#feature/writers";
+import { ONLY } from "#mesh/tables/keys";
 import { carryChanges, signHere } from "./changes.ts";
 import { ownerProof, setupCode } from "./shared/recovery-key.ts";
 import { ownerRequestTable, REQUEST_SLOTS } from "./tables.ts";

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { type NodeId, parseNodeId } from "../../base/id.ts";
-import { described, list, nodeId, optionalField, time, word } from "../../feature/fields.ts";
+import { type NodeId, parseNodeId } from "#base/id";
+import { described, list, nodeId, optionalField, time, word } from "#feature/fields";
 import { AUTHOR_KINDS } from "./shared/authors.ts";
 
 /** More don't fit into a request. */

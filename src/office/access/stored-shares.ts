@@ -1,13 +1,13 @@
 // The shares of a Pi's entries that each link, and all visitors together, may fill. Only the Pi
 // that takes a request checks them, so they never decide whether a stored change counts.
 
-import type { SignedChange } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { fault } from "../../base/problems/fault.ts";
-import type { Service } from "../../base/service.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import { Refused } from "../../feature/operation.ts";
+import type { SignedChange } from "#base/change";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { SECOND_MS } from "#base/time/time";
+import { Refused } from "#feature/operation";
 import {
   administrator,
   administratorsTable,
@@ -15,16 +15,16 @@ import {
   isRevokedLink,
   linkTable,
   owner,
-} from "../../feature/writers.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+} from "#feature/writers";
+import type { NodeContext } from "#mesh/node-context";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import {
   ENTRIES_PER_ORIGIN_MAX,
   ORIGIN_BYTES_MAX,
   SHARES,
-} from "../../mesh/protocol/replica/origin-limits.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
-import { decodeWrite, encodeSigned } from "../../mesh/tables/register-write.ts";
+} from "#mesh/protocol/replica/origin-limits";
+import { ONLY } from "#mesh/tables/keys";
+import { decodeWrite, encodeSigned } from "#mesh/tables/register-write";
 
 /** Rows of one link: a target for each room of a large office. A guess. */
 export const LINK_ROWS_MAX = 256;

@@ -1,7 +1,7 @@
-import { bytes, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { KEY_BYTES_MAX } from "../../mesh/protocol/replica/entry.ts";
-import { keyOfParts, numberKey, wordKey } from "../../mesh/tables/keys.ts";
-import { nodeIdField, ownTable } from "../../mesh/tables/own-table.ts";
+import { bytes, optional, record, text, uint } from "#base/bytes/tlv";
+import { KEY_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import { keyOfParts, numberKey, wordKey } from "#mesh/tables/keys";
+import { nodeIdField, ownTable } from "#mesh/tables/own-table";
 
 /** The changes that each Pi remembers, of administrators and of everybody else. A guess. */
 export const LOG_SLOTS = 100;

@@ -1,7 +1,7 @@
-import { setNewest } from "../../base/set-newest.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { TokenBucket } from "../../base/token-bucket.ts";
-import type { CallingHost } from "../../feature/caller.ts";
+import { setNewest } from "#base/set-newest";
+import type { Millis } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import type { CallingHost } from "#feature/caller";
 
 /** Changes of one host: enough to try a few temperatures in each room. Guesses. */
 const DEVICE_BURST = 30;

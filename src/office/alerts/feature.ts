@@ -4,18 +4,18 @@
 // It writes no table. Each feature lists its own problems (`Feature.problems`), and every Pi
 // computes them alike. When a Pi dies, that is a problem, and its others are unknown.
 
-import { groupBy } from "../../base/group-by.ts";
-import { isOfType } from "../../base/problems/fault.ts";
-import { inOrder, isFor } from "../../base/problems/order.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import { spoilsValues } from "../../base/problems/problem-types.ts";
-import { gauge, type Metric, type Service } from "../../base/service.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import { audienceOf } from "../../feature/caller.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { list } from "../../feature/fields.ts";
-import { liveList } from "../../feature/live-list.ts";
-import { operation } from "../../feature/operation.ts";
+import { groupBy } from "#base/group-by";
+import { isOfType } from "#base/problems/fault";
+import { inOrder, isFor } from "#base/problems/order";
+import type { Problem } from "#base/problems/problem";
+import { spoilsValues } from "#base/problems/problem-types";
+import { gauge, type Metric, type Service } from "#base/service";
+import { SECOND_MS } from "#base/time/time";
+import { audienceOf } from "#feature/caller";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { list } from "#feature/fields";
+import { liveList } from "#feature/live-list";
+import { operation } from "#feature/operation";
 import { devicesFeature } from "../devices/feature.ts";
 import { brokerUsers } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";

@@ -1,9 +1,9 @@
 // Puts names in place of the keys in the figures of a problem. The code that finds a fault often
 // knows only the key, and a name may change while the fault lasts.
 
-import type { Problem } from "../../base/problems/problem.ts";
-import { problemSentence } from "../../base/problems/sentence.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import type { Problem } from "#base/problems/problem";
+import { problemSentence } from "#base/problems/sentence";
+import type { FeatureContext } from "#feature/feature";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";

@@ -1,10 +1,10 @@
 // On ordinary Wi-Fi, requests get lost and Pis drop out for half a minute. Nobody can or needs to
 // repair that, so a problem of not reaching something is listed only once it has lasted.
 
-import { isOfType } from "../../base/problems/fault.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import { HICCUP_MS, rulesOf } from "../../base/problems/problem-types.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { isOfType } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { HICCUP_MS, rulesOf } from "#base/problems/problem-types";
+import { type Millis, SECOND_MS } from "#base/time/time";
 
 /** A shorter gap does not end a problem: a Pi that takes a dead plug over has to try it first. */
 const GAP_MS = 25 * SECOND_MS;

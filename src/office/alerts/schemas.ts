@@ -1,5 +1,5 @@
 import type * as v from "valibot";
-import { problemSchema } from "../../feature/problem-schema.ts";
+import { problemSchema } from "#feature/problem-schema";
 
 export const alertSchema = problemSchema;
 export type AlertDocument = v.InferOutput<typeof alertSchema>;

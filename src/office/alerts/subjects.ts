@@ -1,10 +1,10 @@
 // What this Pi knows about the subject of a problem that has left the list. The problem may be
 // over, or hidden because its Pi is offline, or its subject may have been removed.
 
-import type { ProblemSubject } from "../../base/problems/problem.ts";
-import { THE_OFFICE } from "../../base/problems/problem.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import type { ProblemSubject } from "#base/problems/problem";
+import { THE_OFFICE } from "#base/problems/problem";
+import { nameOfRoomKey } from "#base/text/room-name";
+import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { devicesFeature } from "../devices/feature.ts";

@@ -1,7 +1,7 @@
 // Answers questions in plain words: `reading/` finds the meaning of a text, `answers/` writes the
 // answer, and `languages/` has all words. Answering stores nothing and changes nothing.
 
-import { seconds } from "../../feature/fields.ts";
+import { seconds } from "#feature/fields";
 import { answerAdvice } from "./answers/advice.ts";
 import { answerDevice, answerDevices, answerNewDevices, answerSubnets } from "./answers/devices.ts";
 import { answerNodes } from "./answers/nodes.ts";

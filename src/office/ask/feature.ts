@@ -5,8 +5,8 @@
 //
 // Every Pi answers from its own replica. When one dies, answers say how old its values are.
 
-import { isRoomKind } from "../../base/readings/kind.ts";
-import type { Feature } from "../../feature/feature.ts";
+import { isRoomKind } from "#base/readings/kind";
+import type { Feature } from "#feature/feature";
 import { alertsFeature } from "../alerts/feature.ts";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";

@@ -1,6 +1,6 @@
-import type { Kind } from "../../base/readings/kind.ts";
-import type { OutputKind, Switched } from "../../base/readings/output.ts";
-import type { Millis } from "../../base/time/time.ts";
+import type { Kind } from "#base/readings/kind";
+import type { OutputKind, Switched } from "#base/readings/output";
+import type { Millis } from "#base/time/time";
 import type { ThermostatJob } from "../thermostats/turn.ts";
 
 /** The rooms in a question. `office`: no room was named, so all are meant. */

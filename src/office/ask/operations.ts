@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import { audienceOf, meets } from "../../feature/caller.ts";
-import { optionalField } from "../../feature/fields.ts";
-import type { Call, Operation } from "../../feature/operation.ts";
-import { operation } from "../../feature/operation.ts";
+import { audienceOf, meets } from "#feature/caller";
+import { optionalField } from "#feature/fields";
+import type { Call, Operation } from "#feature/operation";
+import { operation } from "#feature/operation";
 import { settingsFeature } from "../settings/feature.ts";
 import { type Asker, answerQuestion, completeQuestion } from "./ask.ts";
 import { ASK_LANGUAGES } from "./languages/all.ts";

@@ -1,7 +1,7 @@
 import * as v from "valibot";
-import { KIND_NAMES } from "../../base/readings/kind.ts";
-import { PRESETS, THERMOSTAT_MODES } from "../../base/readings/thermostat.ts";
-import { described, list, nodeId, optionalField, word } from "../../feature/fields.ts";
+import { KIND_NAMES } from "#base/readings/kind";
+import { PRESETS, THERMOSTAT_MODES } from "#base/readings/thermostat";
+import { described, list, nodeId, optionalField, word } from "#feature/fields";
 import { INTENT_NAMES } from "./intent.ts";
 
 export const answerSchema = v.object({

@@ -1,7 +1,7 @@
-import { isFor, type ProblemAudience } from "../../base/problems/order.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { isFor, type ProblemAudience } from "#base/problems/order";
+import type { Problem } from "#base/problems/problem";
+import type { Millis } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import type { BookingsDocument } from "../calendars/schemas.ts";
 import type { OutputView } from "../control/output-views.ts";
 import type { Outputs } from "../control/outputs.ts";

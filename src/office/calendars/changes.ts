@@ -1,4 +1,4 @@
-import type { Change } from "../../base/change.ts";
+import type { Change } from "#base/change";
 
 /** Sets the address of a room's iCalendar feed. Without an address, the room has no calendar. */
 export function calendarChange(room: string, address: string | undefined): Change {

@@ -5,15 +5,15 @@
 //
 // When that Pi dies, its bookings stay, and another Pi fetches the feed after 5 to 20 s.
 
-import { fault } from "../../base/problems/fault.ts";
-import { type Problem, problemOf } from "../../base/problems/problem.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { timeOnDay } from "../../base/time/week.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { instant, list } from "../../feature/fields.ts";
-import { liveList } from "../../feature/live-list.ts";
-import { operation, Refused } from "../../feature/operation.ts";
+import { fault } from "#base/problems/fault";
+import { type Problem, problemOf } from "#base/problems/problem";
+import { nameOfRoomKey } from "#base/text/room-name";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { timeOnDay } from "#base/time/week";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { instant, list } from "#feature/fields";
+import { liveList } from "#feature/live-list";
+import { operation, Refused } from "#feature/operation";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { CalendarNow, OccupancyView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";

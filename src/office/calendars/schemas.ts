@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, optionalField, time, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, optionalField, time, wholeNumber, word } from "#feature/fields";
 import { CALENDAR_STATES } from "../rooms/views.ts";
 
 /** The bookings of a room that has a calendar. */

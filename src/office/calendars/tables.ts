@@ -1,9 +1,9 @@
-import { many, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { WALL_MS_MAX } from "../../base/time/time.ts";
-import { administrators } from "../../feature/writers.ts";
-import { nameKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { WALL_MS_MAX } from "#base/time/time";
+import { administrators } from "#feature/writers";
+import { nameKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 import { BOOKINGS_MAX, TITLE_BYTES_MAX } from "./feed/messages.ts";
 import { feedAddress } from "./schemas.ts";
 

@@ -1,7 +1,7 @@
-import type { AdviceRule } from "../../base/readings/advice-rule.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import { type Clock, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { MeshDriver } from "../../mesh/driver.ts";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import type { Kind } from "#base/readings/kind";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { MeshDriver } from "#mesh/driver";
 import type { Devices } from "../devices/feature.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
 import type { Rooms } from "../rooms/feature.ts";

@@ -1,5 +1,5 @@
-import type { Change } from "../../base/change.ts";
-import type { Millis } from "../../base/time/time.ts";
+import type { Change } from "#base/change";
+import type { Millis } from "#base/time/time";
 import type { SwitchableDocument } from "./schemas.ts";
 
 /** A person's wish for an output. */

@@ -1,5 +1,5 @@
-import type { AdviceRule } from "../../base/readings/advice-rule.ts";
-import type { Switched } from "../../base/readings/output.ts";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import type { Switched } from "#base/readings/output";
 import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
 import type { Reason } from "./shared/output-reason.ts";

@@ -1,8 +1,8 @@
 // Notices devices that run without effect on their rooms, and limits such a heater.
 
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Switched } from "../../base/readings/output.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Switched } from "#base/readings/output";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { aimOf } from "../thermostats/aim.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { OutputControl } from "./own-output.ts";

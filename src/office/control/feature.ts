@@ -7,13 +7,13 @@
 // When a Pi dies, its relays fall to their safe state. Another Pi continues its plugs from its last
 // rows, before their own timers end. Outputs that may still be on are named in the list of nodes.
 
-import type { Change } from "../../base/change.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { type AdviceRule, USE_THERMOSTAT } from "../../base/readings/advice-rule.ts";
-import { mappingOf } from "../../base/settings/values.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
-import { Refused } from "../../feature/operation.ts";
+import type { Change } from "#base/change";
+import { type Fault, fault } from "#base/problems/fault";
+import { type AdviceRule, USE_THERMOSTAT } from "#base/readings/advice-rule";
+import { mappingOf } from "#base/settings/values";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { liveList } from "#feature/live-list";
+import { Refused } from "#feature/operation";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";

@@ -1,9 +1,9 @@
-import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import { type NodeId, shortId } from "../../base/id.ts";
-import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { compareDots, type Dot, NO_DOT } from "../../mesh/protocol/replica/entry.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { type NodeId, shortId } from "#base/id";
+import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
+import { compareDots, type Dot, NO_DOT } from "#mesh/protocol/replica/entry";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import type { OutputDevice } from "../devices/devices.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";

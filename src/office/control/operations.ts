@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import { possibleTarget } from "../../base/readings/target-value.ts";
-import { parseDuration } from "../../base/time/duration.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { described, list, roomParameter, textParameter } from "../../feature/fields.ts";
-import type { Call, Operation } from "../../feature/operation.ts";
-import { operation, orRefuse } from "../../feature/operation.ts";
+import { possibleTarget } from "#base/readings/target-value";
+import { parseDuration } from "#base/time/duration";
+import type { FeatureContext } from "#feature/feature";
+import { described, list, roomParameter, textParameter } from "#feature/fields";
+import type { Call, Operation } from "#feature/operation";
+import { operation, orRefuse } from "#feature/operation";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { settingsFeature } from "../settings/feature.ts";

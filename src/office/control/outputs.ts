@@ -1,10 +1,10 @@
-import type { Change } from "../../base/change.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { WriteRefusal } from "../../base/service.ts";
-import { HOUR_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { orRefuse, Refused } from "../../feature/operation.ts";
+import type { Change } from "#base/change";
+import { oncePer } from "#base/once-per";
+import { err, ok, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import { HOUR_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { orRefuse, Refused } from "#feature/operation";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";

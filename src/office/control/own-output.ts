@@ -1,10 +1,10 @@
-import type { OutputDriver, OutputStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
-import { type Fault, fault, whileMaybeOn } from "../../base/problems/fault.ts";
-import { FaultError, faultOfError } from "../../base/problems/fault-error.ts";
-import type { Switched } from "../../base/readings/output.ts";
-import { withDeadline } from "../../base/time/deadline.ts";
-import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import { type Fault, fault, whileMaybeOn } from "#base/problems/fault";
+import { FaultError, faultOfError } from "#base/problems/fault-error";
+import type { Switched } from "#base/readings/output";
+import { withDeadline } from "#base/time/deadline";
+import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
+import type { OutputDriver, OutputStatus } from "#firmware-bridge/outputs/driver";
 import { type Decision, decide } from "./decide.ts";
 import type { Rivals } from "./divided/missing-pis.ts";
 import { type Stance, stanceOf } from "./divided/stance.ts";

@@ -1,12 +1,8 @@
-import type {
-  ClimateJob,
-  ValveDriver,
-  ValveStatus,
-} from "../../../firmware-bridge/src/outputs/driver.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { faultOfError } from "../../base/problems/fault-error.ts";
-import { type Switched, UNIT_MODES } from "../../base/readings/output.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { faultOfError } from "#base/problems/fault-error";
+import { type Switched, UNIT_MODES } from "#base/readings/output";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { ClimateJob, ValveDriver, ValveStatus } from "#firmware-bridge/outputs/driver";
 import { RemoteWatch, settingFor, settingOf } from "../thermostats/remote-watch.ts";
 import { type ValveRoom, ValveShift } from "../thermostats/valve-shift.ts";
 import { ValveWatch } from "../thermostats/valve-watch.ts";

@@ -1,5 +1,5 @@
-import { pick } from "../../base/random.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { pick } from "#base/random";
+import type { FeatureContext } from "#feature/feature";
 import { devicesFeature } from "../devices/feature.ts";
 import { networkFeature } from "../network/feature.ts";
 

@@ -1,7 +1,7 @@
 import * as v from "valibot";
-import { equalBytes, utf8 } from "../../base/bytes/bytes.ts";
-import type { Hash } from "../../base/rendezvous.ts";
-import { parseJson } from "../../base/text/json.ts";
+import { equalBytes, utf8 } from "#base/bytes/bytes";
+import type { Hash } from "#base/rendezvous";
+import { parseJson } from "#base/text/json";
 import { type Decision, decide } from "./decide.ts";
 import { type ControlFacts, factsSchema, type OutputPolicy, policySchema } from "./inputs.ts";
 import type { ReceiptRecord } from "./tables.ts";

@@ -1,8 +1,8 @@
-import type { Switched } from "../../base/readings/output.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { localTime, workingPeriod } from "../../base/time/week.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { instant, seconds } from "../../feature/fields.ts";
+import type { Switched } from "#base/readings/output";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { localTime, workingPeriod } from "#base/time/week";
+import type { FeatureContext } from "#feature/feature";
+import { instant, seconds } from "#feature/fields";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import type { Subject } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";

@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import { type AdviceRule, type DayPart, RULE_DAYS } from "../../base/readings/advice-rule.ts";
-import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { localTime, type Week, workingPeriod } from "../../base/time/week.ts";
-import { finite } from "../../feature/fields.ts";
+import { type AdviceRule, type DayPart, RULE_DAYS } from "#base/readings/advice-rule";
+import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
+import { localTime, type Week, workingPeriod } from "#base/time/week";
+import { finite } from "#feature/fields";
 import type { OccupancyView, ReadingView, TargetView } from "../rooms/views.ts";
 
 /** The part of a room's state that rules depend on. A `RoomView` has it. */

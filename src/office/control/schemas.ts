@@ -1,17 +1,9 @@
 import * as v from "valibot";
-import type { Switched } from "../../base/readings/output.ts";
-import { OUTPUT_KINDS, UNIT_MODES } from "../../base/readings/output.ts";
-import { DURATION_PATTERN, parseDuration } from "../../base/time/duration.ts";
-import { DAY_MS, HOUR_MS } from "../../base/time/time.ts";
-import {
-  described,
-  kind,
-  list,
-  optionalField,
-  roomOfRequest,
-  time,
-  word,
-} from "../../feature/fields.ts";
+import type { Switched } from "#base/readings/output";
+import { OUTPUT_KINDS, UNIT_MODES } from "#base/readings/output";
+import { DURATION_PATTERN, parseDuration } from "#base/time/duration";
+import { DAY_MS, HOUR_MS } from "#base/time/time";
+import { described, kind, list, optionalField, roomOfRequest, time, word } from "#feature/fields";
 import type { Reason } from "./shared/output-reason.ts";
 
 const STATES: readonly Switched[] = ["on", "off"];

@@ -1,10 +1,10 @@
-import type { OutputConfig } from "../../../firmware-bridge/src/catalogue.ts";
-import { createOutput } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Service } from "../../base/service.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { OutputConfig } from "#firmware-bridge/catalogue";
+import { createOutput } from "#firmware-bridge/outputs/catalogue";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import { isInNetwork, type OutputDevice, officeDevices } from "../devices/devices.ts";
 import { type Devices, devicesFeature } from "../devices/feature.ts";
 import { OpenDevices } from "../devices/open-devices.ts";

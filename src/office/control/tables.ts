@@ -1,19 +1,10 @@
 import * as v from "valibot";
-import {
-  bytes,
-  nested,
-  oneOf,
-  optional,
-  type RecordOf,
-  record,
-  text,
-  uint,
-} from "../../base/bytes/tlv.ts";
-import { type Switched, UNIT_MODES } from "../../base/readings/output.ts";
-import { HOUR_MS, MINUTE_MS } from "../../base/time/time.ts";
-import { keyOfParts, nameKey, numberKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { bytes, nested, oneOf, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
+import { type Switched, UNIT_MODES } from "#base/readings/output";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { keyOfParts, nameKey, numberKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 import { decidesOnRoomUsers, roomUser } from "../rooms/tables.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 import { CLAIMS } from "./thermostat-wish.ts";

@@ -1,13 +1,13 @@
 // Collects what the decision for a heater or cooler depends on: its room's thermostat, the rooms
 // that share it, and the devices that would work against it.
 
-import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import type { ClimateJob } from "../../../firmware-bridge/src/outputs/driver.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Switched } from "../../base/readings/output.ts";
-import type { ThermostatOverride } from "../../base/readings/thermostat.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Switched } from "#base/readings/output";
+import type { ThermostatOverride } from "#base/readings/thermostat";
+import { nameOfRoomKey } from "#base/text/room-name";
+import type { FeatureContext } from "#feature/feature";
+import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
+import type { ClimateJob } from "#firmware-bridge/outputs/driver";
 import { isInNetwork, type OutputDevice, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { offlineNodes } from "../nodes/contact.ts";

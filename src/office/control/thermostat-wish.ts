@@ -1,7 +1,7 @@
 // Decides for heaters and coolers. Like `decide.ts`, it depends on nothing but its arguments.
 
-import type { Switched } from "../../base/readings/output.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import type { Switched } from "#base/readings/output";
+import { SECOND_MS } from "#base/time/time";
 import { aimOf } from "../thermostats/aim.ts";
 import type { ControlFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";

@@ -1,7 +1,7 @@
 // Builds the changes of devices that an administrator signs. The page and the commands share it.
 
-import type { Change } from "../../base/change.ts";
-import { roomKey } from "../../base/text/room-name.ts";
+import type { Change } from "#base/change";
+import { roomKey } from "#base/text/room-name";
 import type { DeviceSettings } from "./schemas.ts";
 
 /** Without a dot, because that separates a device from its part in a sensor's key. */

@@ -1,18 +1,14 @@
 // Finds devices that need the same pin, address, port or relay.
 
-import {
-  type DeviceConfig,
-  findableOf,
-  parseDevice,
-} from "../../../firmware-bridge/src/catalogue.ts";
-import { isSameButton } from "../../../firmware-bridge/src/outputs/infrared-codes.ts";
-import type { Change } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
-import { parseMac } from "../../base/mac.ts";
-import { type InputMistake, mistakeLine, reason } from "../../base/settings/mistake.ts";
-import { Refused } from "../../feature/operation.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import type { Change } from "#base/change";
+import type { NodeId } from "#base/id";
+import { parseMac } from "#base/mac";
+import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
+import { Refused } from "#feature/operation";
+import { type DeviceConfig, findableOf, parseDevice } from "#firmware-bridge/catalogue";
+import { isSameButton } from "#firmware-bridge/outputs/infrared-codes";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "./devices.ts";
 import { BUS_LINES, type Bus, linesOf, otherChip, PINS } from "./pins.ts";
 import type { PinDocument } from "./schemas.ts";

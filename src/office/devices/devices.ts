@@ -1,20 +1,20 @@
-import { type DeviceConfig, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
+import { groupBy } from "#base/group-by";
+import { type NodeId, shortId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import type { Fault } from "#base/problems/fault";
+import { faultOfRecord } from "#base/problems/fault-record";
+import { spoilsValues } from "#base/problems/problem-types";
+import { rendezvous } from "#base/rendezvous";
+import { type DeviceConfig, parseDevice } from "#firmware-bridge/catalogue";
 import {
   isAirConditioner,
   OUTPUT_PLATFORMS,
   type OutputPlatform,
-} from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import { SENSOR_PLATFORMS } from "../../../firmware-bridge/src/sensors/drivers/catalogue.ts";
-import type { Platform } from "../../../firmware-bridge/src/sensors/platform.ts";
-import { groupBy } from "../../base/group-by.ts";
-import { type NodeId, shortId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import type { Fault } from "../../base/problems/fault.ts";
-import { faultOfRecord } from "../../base/problems/fault-record.ts";
-import { spoilsValues } from "../../base/problems/problem-types.ts";
-import { rendezvous } from "../../base/rendezvous.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+} from "#firmware-bridge/outputs/catalogue";
+import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
+import type { Platform } from "#firmware-bridge/sensors/platform";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { nodeTable } from "../nodes/tables.ts";
 import { deviceOfSensor } from "./changes.ts";
 import { allFinds, type Find, idOfFind, usedBy } from "./finds.ts";

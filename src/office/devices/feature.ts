@@ -7,15 +7,15 @@
 // Pi serves its devices in the network. Sensors that broadcast have three Pis. If one behind the
 // broker sends slow values often, two of them only stand by.
 
-import { createHardware } from "../../../firmware-bridge/src/buses/hardware.ts";
-import type { NodeId } from "../../base/id.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { diagnosis } from "../../base/problems/fault-error.ts";
-import { isNews, recordOfFault } from "../../base/problems/fault-record.ts";
-import type { Service } from "../../base/service.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import type { NodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import { diagnosis } from "#base/problems/fault-error";
+import { isNews, recordOfFault } from "#base/problems/fault-record";
+import type { Service } from "#base/service";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { createHardware } from "#firmware-bridge/buses/hardware";
+import { ofTables } from "#mesh/tables/cached";
 import { absentNodes, offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";

@@ -2,19 +2,15 @@
 // the hardware, and never a room or a bound. A client checks that again before it signs one.
 
 import * as v from "valibot";
-import { hexOf } from "../../../firmware-bridge/src/buses/i2c/port.ts";
-import {
-  type DeviceConfig,
-  findableOf,
-  parseDevice,
-} from "../../../firmware-bridge/src/catalogue.ts";
-import type { FoundDevice } from "../../../firmware-bridge/src/sensors/scan/scan.ts";
-import { type NodeId, shortId } from "../../base/id.ts";
-import { canonicalMac } from "../../base/mac.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { mappingOf } from "../../base/settings/values.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { type NodeId, shortId } from "#base/id";
+import { canonicalMac } from "#base/mac";
+import { oncePer } from "#base/once-per";
+import { mappingOf } from "#base/settings/values";
+import { hexOf } from "#firmware-bridge/buses/i2c/port";
+import { type DeviceConfig, findableOf, parseDevice } from "#firmware-bridge/catalogue";
+import type { FoundDevice } from "#firmware-bridge/sensors/scan/scan";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import type { DeviceSettings } from "./schemas.ts";
 import { type FoundRecord, foundTable, NAMES_MAX, TEXT_LENGTH_MAX, VALUES_MAX } from "./tables.ts";
 

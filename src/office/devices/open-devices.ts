@@ -1,5 +1,5 @@
-import type { Fault } from "../../base/problems/fault.ts";
-import { faultOfError } from "../../base/problems/fault-error.ts";
+import type { Fault } from "#base/problems/fault";
+import { faultOfError } from "#base/problems/fault-error";
 
 /** How to open and close the driver `T` of a device, whose settings `C` has its id as `name`. */
 interface Opener<C, T> {

@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import { readBuiltFile } from "../../base/built-file.ts";
-import { parseNodeId } from "../../base/id.ts";
-import { isBooleanKind, isKind, isPlausible, unitOf } from "../../base/readings/kind.ts";
-import { list, textParameter } from "../../feature/fields.ts";
-import { encodedJson, type Operation, operation, Refused } from "../../feature/operation.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import { readBuiltFile } from "#base/built-file";
+import { parseNodeId } from "#base/id";
+import { isBooleanKind, isKind, isPlausible, unitOf } from "#base/readings/kind";
+import { list, textParameter } from "#feature/fields";
+import { encodedJson, type Operation, operation, Refused } from "#feature/operation";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { newDeviceId } from "./changes.ts";
 import { NO_SUCH_PI, pinsOf } from "./conflicts.ts";
 import { officeDevices } from "./devices.ts";

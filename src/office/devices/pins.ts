@@ -1,6 +1,6 @@
 // The 40-pin header. It is the same on every Pi that can run Watercooler.
 
-import type { DeviceConfig } from "../../../firmware-bridge/src/catalogue.ts";
+import type { DeviceConfig } from "#firmware-bridge/catalogue";
 import type { PinDocument } from "./schemas.ts";
 
 /** From pin 1 to pin 40. A number is that of a GPIO line. */

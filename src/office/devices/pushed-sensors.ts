@@ -1,11 +1,11 @@
 // A script sends its readings to the office's name, so any Pi may get them. That Pi opens the
 // sensor too, and reports the values itself. A Pi drops a value of which another has a newer one.
 
-import type { Service } from "../../base/service.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
+import type { Service } from "#base/service";
+import { roomKey } from "#base/text/room-name";
+import { SECOND_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import { deviceOfSensor } from "./changes.ts";
 import { type Device, isPushed, officeDevices, pushedPis } from "./devices.ts";
 import type { Devices } from "./feature.ts";

@@ -1,10 +1,10 @@
-import type { Sensor } from "../../../firmware-bridge/src/sensors/sensor.ts";
-import { isSlowKind, type Kind } from "../../base/readings/kind.ts";
-import type { Passage } from "../../base/readings/passage.ts";
-import type { Reading } from "../../base/readings/reading.ts";
-import type { Service } from "../../base/service.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
+import { isSlowKind, type Kind } from "#base/readings/kind";
+import type { Passage } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import type { Service } from "#base/service";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { Sensor } from "#firmware-bridge/sensors/sensor";
+import type { NodeContext } from "#mesh/node-context";
 import { deviceOfSensor } from "./changes.ts";
 import { isHeardByRadio, officeDevices, wasEverAdopted } from "./devices.ts";
 import type { Devices } from "./feature.ts";

@@ -1,14 +1,5 @@
 import * as v from "valibot";
-import {
-  described,
-  kind,
-  list,
-  nodeId,
-  optionalField,
-  unit,
-  value,
-  word,
-} from "../../feature/fields.ts";
+import { described, kind, list, nodeId, optionalField, unit, value, word } from "#feature/fields";
 
 const signal = optionalField(v.number(), "In dBm, at the nearest Pi.");
 

@@ -1,13 +1,13 @@
-import type { Hardware } from "../../../firmware-bridge/src/buses/hardware.ts";
-import type { FoundDevice } from "../../../firmware-bridge/src/sensors/scan/scan.ts";
-import { equalBytes } from "../../base/bytes/bytes.ts";
-import { fault } from "../../base/problems/fault.ts";
-import type { Service } from "../../base/service.ts";
-import { messageOf, withDeadline } from "../../base/time/deadline.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import { fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { messageOf, withDeadline } from "#base/time/deadline";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Hardware } from "#firmware-bridge/buses/hardware";
+import type { FoundDevice } from "#firmware-bridge/sensors/scan/scan";
+import { ofTables } from "#mesh/tables/cached";
+import { ONLY } from "#mesh/tables/keys";
 import { officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";
 import { allFinds, FINDS_MAX, type Find, ownFind, usedBy } from "./finds.ts";
@@ -25,7 +25,7 @@ const SCAN_MS_MAX = 30 * SECOND_MS;
 const scanTimedOut = () =>
   `the search for sensors took over ${SCAN_MS_MAX / SECOND_MS} s: a bus hangs`;
 const lookingPis = ofTables([lookingTable], (replica) => lookingTable.rows(replica));
-const loadScan = () => import("../../../firmware-bridge/src/sensors/scan/scan.ts");
+const loadScan = () => import("#firmware-bridge/sensors/scan/scan");
 
 /** A way to find devices that are not wired to this Pi. */
 export interface FindSource {

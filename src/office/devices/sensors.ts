@@ -1,25 +1,21 @@
-import type { Hardware } from "../../../firmware-bridge/src/buses/hardware.ts";
-import type { SensorConfig } from "../../../firmware-bridge/src/catalogue.ts";
-import {
-  type CheckedValue,
-  type PushedValue,
-  PushSensor,
-} from "../../../firmware-bridge/src/sensors/push.ts";
-import type { Sensor, SensorStatus } from "../../../firmware-bridge/src/sensors/sensor.ts";
-import { createSensor } from "../../../firmware-bridge/src/sensors/sensors.ts";
-import { groupBy } from "../../base/group-by.ts";
-import type { Fault } from "../../base/problems/fault.ts";
-import { faultOfRecord } from "../../base/problems/fault-record.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import type { Passage } from "../../base/readings/passage.ts";
-import type { Reading } from "../../base/readings/reading.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { Metric, Service, WriteRefusal } from "../../base/service.ts";
-import { counter, gauge, samplesBy } from "../../base/service.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "../../mesh/protocol/replica/origin-limits.ts";
-import { explainWriteFailure } from "../../mesh/tables/table.ts";
+import { groupBy } from "#base/group-by";
+import type { Fault } from "#base/problems/fault";
+import { faultOfRecord } from "#base/problems/fault-record";
+import type { Kind } from "#base/readings/kind";
+import type { Passage } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import { err, ok, type Result } from "#base/result";
+import type { Metric, Service, WriteRefusal } from "#base/service";
+import { counter, gauge, samplesBy } from "#base/service";
+import type { Millis } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Hardware } from "#firmware-bridge/buses/hardware";
+import type { SensorConfig } from "#firmware-bridge/catalogue";
+import { type CheckedValue, type PushedValue, PushSensor } from "#firmware-bridge/sensors/push";
+import type { Sensor, SensorStatus } from "#firmware-bridge/sensors/sensor";
+import { createSensor } from "#firmware-bridge/sensors/sensors";
+import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "#mesh/protocol/replica/origin-limits";
+import { explainWriteFailure } from "#mesh/tables/table";
 import { deviceOfSensor } from "./changes.ts";
 import { type Device, officeDevices } from "./devices.ts";
 import type { Devices } from "./feature.ts";

@@ -1,12 +1,12 @@
 // The state of each device, from what the Pis that serve it have written.
 
-import type { NodeId } from "../../base/id.ts";
-import { type Fault, fault, isOfType } from "../../base/problems/fault.ts";
-import { type Problem, type ProblemSubject, problemOf } from "../../base/problems/problem.ts";
-import { problemSentence } from "../../base/problems/sentence.ts";
-import { isKind } from "../../base/readings/kind.ts";
-import { isName } from "../../base/readings/reading.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import type { NodeId } from "#base/id";
+import { type Fault, fault, isOfType } from "#base/problems/fault";
+import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
+import { problemSentence } from "#base/problems/sentence";
+import { isKind } from "#base/readings/kind";
+import { isName } from "#base/readings/reading";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";

@@ -1,10 +1,10 @@
-import { oncePer } from "../../base/once-per.ts";
-import { isKind, isPlausible, type Kind } from "../../base/readings/kind.ts";
-import { isName, type Reading } from "../../base/readings/reading.ts";
-import { DAY_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import type { HeldEntry, OriginState } from "../../mesh/protocol/replica/origin-state.ts";
+import { oncePer } from "#base/once-per";
+import { isKind, isPlausible, type Kind } from "#base/readings/kind";
+import { isName, type Reading } from "#base/readings/reading";
+import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { HeldEntry, OriginState } from "#mesh/protocol/replica/origin-state";
 import { type SampleRecord, sampleTable, sharedSamplesTable } from "./tables.ts";
 
 /** A valid reading from the sample of a sensor. */

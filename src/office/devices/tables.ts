@@ -1,16 +1,16 @@
 import * as v from "valibot";
-import { deviceSettings, parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
-import { codesTooLong } from "../../../firmware-bridge/src/outputs/infrared-codes.ts";
-import { many, nested, optional, real, record, text, uint } from "../../base/bytes/tlv.ts";
-import { isOfType } from "../../base/problems/fault.ts";
-import { faultRecord } from "../../base/problems/fault-record.ts";
-import { isKind, isSlowKind } from "../../base/readings/kind.ts";
-import { messageWith, mistakeLine } from "../../base/settings/mistake.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
-import { nodeKey, singleKey, textKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { many, nested, optional, real, record, text, uint } from "#base/bytes/tlv";
+import { isOfType } from "#base/problems/fault";
+import { faultRecord } from "#base/problems/fault-record";
+import { isKind, isSlowKind } from "#base/readings/kind";
+import { messageWith, mistakeLine } from "#base/settings/mistake";
+import { SECOND_MS } from "#base/time/time";
+import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { deviceSettings, parseDevice } from "#firmware-bridge/catalogue";
+import { codesTooLong } from "#firmware-bridge/outputs/infrared-codes";
+import { nodeKey, singleKey, textKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 import { DEVICE_ID_PATTERN } from "./changes.ts";
 import type { DeviceSettings } from "./schemas.ts";
 

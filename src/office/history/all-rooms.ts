@@ -2,12 +2,12 @@
 // encoding megabytes at once would make a lamp wait.
 
 import { stringify } from "csv-stringify/sync";
-import { groupBy } from "../../base/group-by.ts";
-import { isBooleanKind, type Kind, unitOf } from "../../base/readings/kind.ts";
-import { textCell } from "../../base/text/csv-cell.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import { instant } from "../../feature/fields.ts";
-import { type Encoded, encodedJson, Refused } from "../../feature/operation.ts";
+import { groupBy } from "#base/group-by";
+import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
+import { textCell } from "#base/text/csv-cell";
+import { roomKey } from "#base/text/room-name";
+import { instant } from "#feature/fields";
+import { type Encoded, encodedJson, Refused } from "#feature/operation";
 import type { ChartPoint, HistoryQuery } from "./charts.ts";
 import { axisDocument, csvFile, pointDocument } from "./documents.ts";
 import type { History } from "./history.ts";

@@ -1,9 +1,9 @@
 // Turns the buckets of a room's sensors into one number for each step. A month's report has
 // millions of steps, so they are kept in arrays of numbers.
 
-import type { NodeId } from "../../base/id.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import type { Millis } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import type { Kind } from "#base/readings/kind";
+import type { Millis } from "#base/time/time";
 import { freshMs } from "../devices/stored-readings.ts";
 import { type RoomRule, valueOfVotes, votesOf } from "../rooms/room-rule.ts";
 import { type Bucket, toSteps } from "./storage/bucket.ts";

@@ -1,6 +1,6 @@
-import type { NodeId } from "../../base/id.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import { freshMs } from "../devices/stored-readings.ts";
 import type { RoomRules } from "../rooms/chosen-sensors.ts";

@@ -1,8 +1,8 @@
-import { equalBytes, fromUtf8, utf8 } from "../../base/bytes/bytes.ts";
-import type { NodeId } from "../../base/id.ts";
-import { atMost } from "../../base/time/deadline.ts";
-import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { atMost } from "#base/time/deadline";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import type { Charts } from "./charts.ts";
 import type { CatchUp } from "./exchange/catch-up.ts";
 import type { Publisher } from "./exchange/publisher.ts";

@@ -1,7 +1,7 @@
-import { unitOf } from "../../base/readings/kind.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import { instant } from "../../feature/fields.ts";
-import { Encoded } from "../../feature/operation.ts";
+import { unitOf } from "#base/readings/kind";
+import { SECOND_MS } from "#base/time/time";
+import { instant } from "#feature/fields";
+import { Encoded } from "#feature/operation";
 import type { ChartPoint, HistoryQuery } from "./charts.ts";
 import type { HistoryDocument } from "./schemas.ts";
 

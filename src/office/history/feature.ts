@@ -5,7 +5,7 @@
 //
 // When a Pi dies, the others still have its readings. When it is back, it fetches what it missed.
 
-import type { Feature } from "../../feature/feature.ts";
+import type { Feature } from "#feature/feature";
 import { statusFeature } from "../status/feature.ts";
 import { HISTORY_BYTES_MAX, History } from "./history.ts";
 import { historyOperations } from "./operations.ts";

@@ -1,10 +1,10 @@
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
-import { isRoomKind } from "../../base/readings/kind.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import { parseDuration } from "../../base/time/duration.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
+import { isRoomKind } from "#base/readings/kind";
+import { nameOfRoomKey } from "#base/text/room-name";
+import { parseDuration } from "#base/time/duration";
+import type { Millis } from "#base/time/time";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import {
   kindParameter,
   list,
@@ -12,9 +12,9 @@ import {
   parseInstant,
   TIME_PATTERN,
   textParameter,
-} from "../../feature/fields.ts";
-import type { Operation } from "../../feature/operation.ts";
-import { type Encoded, operation, Refused } from "../../feature/operation.ts";
+} from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { type Encoded, operation, Refused } from "#feature/operation";
 import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../base/id.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** Smaller differences are ignored: NTP errors and network delay. A guess. */
 const CLOSE_MS_MAX = 2 * MINUTE_MS;

@@ -1,7 +1,7 @@
-import { attempt, ByteReader, ByteWriter } from "../../base/bytes/byte-stream.ts";
-import { spoilsValues } from "../../base/problems/problem-types.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
+import { spoilsValues } from "#base/problems/problem-types";
+import type { Millis } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
 import { type Bucket, bucketOf, toSteps } from "./storage/bucket.ts";

@@ -1,6 +1,6 @@
-import type { NodeId } from "../../base/id.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
+import type { NodeId } from "#base/id";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { SpanId } from "./exchange/manifest.ts";
 import { OriginClocks } from "./origin-clocks.ts";
 import { encodeJournal, JournalBlock, newReadings } from "./readings.ts";

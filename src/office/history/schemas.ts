@@ -1,14 +1,5 @@
 import * as v from "valibot";
-import {
-  described,
-  kind,
-  list,
-  nodeId,
-  roomFields,
-  time,
-  unit,
-  word,
-} from "../../feature/fields.ts";
+import { described, kind, list, nodeId, roomFields, time, unit, word } from "#feature/fields";
 
 /** One kind of reading of a room or a device over time. */
 export const historySchema = v.object({

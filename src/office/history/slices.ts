@@ -1,5 +1,5 @@
-import type { Clock, Millis } from "../../base/time/time.ts";
-import type { Timers } from "../../base/time/timers.ts";
+import type { Clock, Millis } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 
 /** A job. It can pause after each step. */
 export type Steps = Generator<void, void, void>;

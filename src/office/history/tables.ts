@@ -1,14 +1,14 @@
 import * as v from "valibot";
-import { equalBytes } from "../../base/bytes/bytes.ts";
-import { bytes, many, nested, record, uint } from "../../base/bytes/tlv.ts";
-import type { NodeId } from "../../base/id.ts";
-import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { keyOfParts, nodeKey, wordKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
-import type { ToWrite } from "../../mesh/tables/table.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import { bytes, many, nested, record, uint } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
+import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { keyOfParts, nodeKey, wordKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
+import type { ToWrite } from "#mesh/tables/table";
 import { HASH_BYTES } from "./exchange/manifest.ts";
 import { TIERS, type Tier } from "./storage/tiers.ts";
 

@@ -1,6 +1,6 @@
 // Builds the changes of named hosts. The page, the commands and the demo share it.
 
-import type { Change } from "../../base/change.ts";
+import type { Change } from "#base/change";
 import type { HostLabel } from "./schemas.ts";
 
 /** Names a host, and says whether to watch it. Without a label, it removes both. */

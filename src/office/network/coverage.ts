@@ -1,9 +1,9 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { ofTables } from "#mesh/tables/cached";
 import { SILENT_MS, unreachedMs } from "../nodes/contact.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import type { SubnetDocument, UnknownReason } from "./schemas.ts";

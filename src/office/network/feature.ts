@@ -5,9 +5,9 @@
 //
 // When a Pi dies, another one in its subnet takes over. If there is none, its hosts are unknown.
 
-import { linuxNetworks } from "../../../firmware-bridge/src/network/linux.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { liveList } from "#feature/live-list";
+import { linuxNetworks } from "#firmware-bridge/network/linux";
 import { settingsFeature } from "../settings/feature.ts";
 import { HostMemory } from "./host-memory.ts";
 import { networkMetrics } from "./metrics.ts";

@@ -1,9 +1,9 @@
 // When each host was first seen, and whether it is new. `host-memory.ts` writes the data.
 
-import { DAY_MS, type Millis } from "../../base/time/time.ts";
-import { instant } from "../../feature/fields.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { DAY_MS, type Millis } from "#base/time/time";
+import { instant } from "#feature/fields";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import type { HostView } from "./host-views.ts";
 import type { HostDocument } from "./schemas.ts";
 import { firstSeenTable, type Sighting } from "./tables.ts";

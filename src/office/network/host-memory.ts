@@ -3,12 +3,12 @@
 // Two Pis, the keepers, each write all of it, so it outlives the removal of either. They read the
 // map, so it does not matter which Pi searches. When a keeper dies, another Pi takes its place.
 
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { Service } from "../../base/service.ts";
-import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import type { Service } from "#base/service";
+import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { Coverage } from "./coverage.ts";

@@ -4,11 +4,11 @@
 // into one row for each MAC address. Pis that have the same entries, and are in contact with the
 // same Pis, get the same rows.
 
-import type { NodeId } from "../../base/id.ts";
-import { isIpv4, isLinkLocal } from "../../base/ip.ts";
-import { compareStamps } from "../../base/time/hlc.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
+import type { NodeId } from "#base/id";
+import { isIpv4, isLinkLocal } from "#base/ip";
+import { compareStamps } from "#base/time/hlc";
+import type { Millis } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
 import { Coverage } from "./coverage.ts";
 import { type HostReport, registeredMacs, reportsByMac } from "./reports.ts";
 import type { FoundName, HostDocument, UnknownReason } from "./schemas.ts";

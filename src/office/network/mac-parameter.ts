@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { parseMac } from "../../base/mac.ts";
-import { textParameter } from "../../feature/fields.ts";
+import { parseMac } from "#base/mac";
+import { textParameter } from "#feature/fields";
 
 const MAC_PATTERN =
   "^[0-9A-Fa-f][02468ACEace]" +

@@ -1,5 +1,5 @@
-import type { Counters } from "../../base/counters.ts";
-import { gauge, type Metric, samplesBy } from "../../base/service.ts";
+import type { Counters } from "#base/counters";
+import { gauge, type Metric, samplesBy } from "#base/service";
 import { REJECTED_NAMES } from "./names.ts";
 import type { Network } from "./network.ts";
 

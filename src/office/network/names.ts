@@ -1,8 +1,8 @@
 // The names that hosts have without anybody typing them.
 
-import { parseMac } from "../../base/mac.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { parseMac } from "#base/mac";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
 
 export const REJECTED_NAMES = "watercooler_host_names_rejected_total";

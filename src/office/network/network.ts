@@ -1,7 +1,7 @@
-import { isInSubnet } from "../../base/ip.ts";
-import { isPrivateMac } from "../../base/mac.ts";
-import { instant } from "../../feature/fields.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
+import { isInSubnet } from "#base/ip";
+import { isPrivateMac } from "#base/mac";
+import { instant } from "#feature/fields";
+import type { NodeContext } from "#mesh/node-context";
 import { nodeName } from "../nodes/nodes.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { Coverage, membersBySubnet } from "./coverage.ts";

@@ -1,9 +1,9 @@
 import * as v from "valibot";
-import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
-import { audienceOf } from "../../feature/caller.ts";
-import { list, optionalField, textParameter } from "../../feature/fields.ts";
-import type { Operation } from "../../feature/operation.ts";
-import { operation } from "../../feature/operation.ts";
+import { audienceOf } from "#feature/caller";
+import { list, optionalField, textParameter } from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { operation } from "#feature/operation";
+import { deviceIp } from "#firmware-bridge/network/neighbour";
 import { labelChange } from "./changes.ts";
 import { macParameter } from "./mac-parameter.ts";
 import type { Network } from "./network.ts";

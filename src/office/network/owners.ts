@@ -1,5 +1,5 @@
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { personKey } from "./shared/person-name.ts";
 import { phoneTable, requestTable } from "./tables.ts";
 

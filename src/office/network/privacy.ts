@@ -1,4 +1,4 @@
-import type { ProblemAudience } from "../../base/problems/order.ts";
+import type { ProblemAudience } from "#base/problems/order";
 import type { HostDocument } from "./schemas.ts";
 
 /**

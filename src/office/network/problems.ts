@@ -1,7 +1,7 @@
-import { toHex, utf8 } from "../../base/bytes/bytes.ts";
-import { fault } from "../../base/problems/fault.ts";
-import { type Problem, type ProblemSubject, problemOf } from "../../base/problems/problem.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { toHex, utf8 } from "#base/bytes/bytes";
+import { fault } from "#base/problems/fault";
+import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
+import type { FeatureContext } from "#feature/feature";
 import type { Network } from "./network.ts";
 import type { HostDocument } from "./schemas.ts";
 

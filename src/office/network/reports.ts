@@ -1,13 +1,13 @@
-import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { visibleText } from "../../base/text/visible-text.ts";
-import { compareStamps, type Stamp } from "../../base/time/hlc.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { visibleText } from "#base/text/visible-text";
+import { compareStamps, type Stamp } from "#base/time/hlc";
+import type { Millis } from "#base/time/time";
+import { deviceIp } from "#firmware-bridge/network/neighbour";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { isPlainLabel } from "./names.ts";
 import { type HostRecord, hostTable, labelTable, phoneTable } from "./tables.ts";
 

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { utf8 } from "../../base/bytes/bytes.ts";
-import { described, list, nodeId, optionalField, time, word } from "../../feature/fields.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { described, list, nodeId, optionalField, time, word } from "#feature/fields";
 
 const PERSON_BYTES_MAX = 64;
 /** Letters of any script, then also spaces and the marks that names contain. */

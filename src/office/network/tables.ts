@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { many, nested, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { isInSubnet } from "../../base/ip.ts";
-import { WALL_MS_MAX } from "../../base/time/time.ts";
-import { administrator, administrators, linkHolder, linkTable } from "../../feature/writers.ts";
-import { keyOfParts, textKey, wordKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
+import { isInSubnet } from "#base/ip";
+import { WALL_MS_MAX } from "#base/time/time";
+import { administrator, administrators, linkHolder, linkTable } from "#feature/writers";
+import { keyOfParts, textKey, wordKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 import { hostLabelBody, NAME_SOURCES, personName, phoneCode } from "./schemas.ts";
 

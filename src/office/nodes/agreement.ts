@@ -3,13 +3,13 @@
 // Each Pi publishes a short hash of its registers with its links. Readings are left out: some are
 // always on their way, so the hashes of the whole state are seldom equal in a large office.
 
-import { concatBytes, equalBytes, utf8 } from "../../base/bytes/bytes.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import type { FeatureContext } from "#feature/feature";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
+import { ONLY } from "#mesh/tables/keys";
 import type { NodeView } from "./nodes.ts";
 import type { MeshDocument } from "./schemas.ts";
 import { linksTable, SETTINGS_HASH_BYTES } from "./tables.ts";

@@ -1,6 +1,6 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { BareNode } from "../../feature/feature.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import { groupBy } from "#base/group-by";
+import type { BareNode } from "#feature/feature";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Arrivals } from "./nodes.ts";
 import { piTable } from "./tables.ts";
 

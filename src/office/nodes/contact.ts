@@ -4,13 +4,13 @@
 // of links leads to it. So the Pis behind a cut are lost together, whatever they last said about
 // each other, and no Pi can accuse another one: it can only leave out a link of its own.
 
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { OriginState } from "#mesh/protocol/replica/origin-state";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
+import { ONLY } from "#mesh/tables/keys";
 import { linksTable } from "./tables.ts";
 
 type NodeState = "alive" | "lost" | "stopped";

@@ -6,11 +6,11 @@
 // When a Pi dies, its entries stay. Its neighbours drop their links to it, and two seconds later
 // all Pis list it as lost (`contact.ts`).
 
-import type { NodeId } from "../../base/id.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
-import { INCARNATION_KEY } from "../../mesh/protocol/replica/incarnation-start.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { liveList } from "#feature/live-list";
+import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { settingsHashOf } from "./agreement.ts";
 import { arrivalsOf } from "./arrivals.ts";
 import { cutOff } from "./contact.ts";

@@ -1,10 +1,10 @@
-import { toHex } from "../../base/bytes/bytes.ts";
-import { type NodeId, shortId } from "../../base/id.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Metric, Service } from "../../base/service.ts";
-import { counter, gauge, samplesBy } from "../../base/service.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { toHex } from "#base/bytes/bytes";
+import { type NodeId, shortId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Metric, Service } from "#base/service";
+import { counter, gauge, samplesBy } from "#base/service";
+import type { Millis } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import { agreementOf, type SettingsHash } from "./agreement.ts";
 import type { Arrivals } from "./nodes.ts";
 import { nodeName, nodeViews } from "./nodes.ts";

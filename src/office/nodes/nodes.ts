@@ -1,15 +1,15 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { Address } from "../../base/id.ts";
-import { type NodeId, parseAddress } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { isName } from "../../base/readings/reading.ts";
-import { distinctName } from "../../base/text/distinct-name.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { groupBy } from "#base/group-by";
+import type { Address } from "#base/id";
+import { type NodeId, parseAddress } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { isName } from "#base/readings/reading";
+import { distinctName } from "#base/text/distinct-name";
+import type { Millis } from "#base/time/time";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import type { OriginState } from "#mesh/protocol/replica/origin-state";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
+import { ONLY } from "#mesh/tables/keys";
 import { absentNodes, type Contact, contactWith, silentNodes } from "./contact.ts";
 import { linksTable, nodeTable } from "./tables.ts";
 

@@ -1,6 +1,6 @@
-import { list } from "../../feature/fields.ts";
-import type { Operation } from "../../feature/operation.ts";
-import { operation } from "../../feature/operation.ts";
+import { list } from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { operation } from "#feature/operation";
 import type { Nodes } from "./feature.ts";
 import type { NodeView } from "./nodes.ts";
 import type { ScrapeTargetDocument } from "./schemas.ts";

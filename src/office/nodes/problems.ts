@@ -1,15 +1,15 @@
 // The problems of the Pis: what this Pi sees of the others, and what each says about itself.
 
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { faultOfRecord } from "../../base/problems/fault-record.ts";
-import { type Problem, problemId, problemOf, THE_OFFICE } from "../../base/problems/problem.ts";
-import { rulesOf } from "../../base/problems/problem-types.ts";
-import { compareVersions } from "../../base/text/version.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { recoveryKeyTable } from "../../feature/writers.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import { faultOfRecord } from "#base/problems/fault-record";
+import { type Problem, problemId, problemOf, THE_OFFICE } from "#base/problems/problem";
+import { rulesOf } from "#base/problems/problem-types";
+import { compareVersions } from "#base/text/version";
+import type { FeatureContext } from "#feature/feature";
+import { recoveryKeyTable } from "#feature/writers";
+import { ONLY } from "#mesh/tables/keys";
 import { cutOff } from "./contact.ts";
 import type { NodeView } from "./nodes.ts";
 import { faultsTable } from "./tables.ts";

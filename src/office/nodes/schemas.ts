@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, nodeId, seconds, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, nodeId, seconds, wholeNumber, word } from "#feature/fields";
 import type { NodeView } from "./nodes.ts";
 
 /** A node of the mesh, as the node that answers knows it. */

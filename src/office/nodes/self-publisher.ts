@@ -1,10 +1,10 @@
-import { equalBytes } from "../../base/bytes/bytes.ts";
-import type { Service } from "../../base/service.ts";
-import { MINUTE_MS, SECOND_MS } from "../../base/time/time.ts";
-import { TokenBucket } from "../../base/token-bucket.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { SELDOM_FLUSH_MS } from "../../mesh/persistence.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import type { Service } from "#base/service";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import type { FeatureContext } from "#feature/feature";
+import { SELDOM_FLUSH_MS } from "#mesh/persistence";
+import { ONLY } from "#mesh/tables/keys";
 import type { SettingsHash } from "./agreement.ts";
 import { assumeContact, unreachedNodes } from "./contact.ts";
 import type { NodeNaming } from "./naming.ts";

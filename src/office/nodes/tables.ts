@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { bytes, many, nested, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { faultRecord } from "../../base/problems/fault-record.ts";
-import { isName } from "../../base/readings/reading.ts";
-import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
-import { nodeKey, singleKey } from "../../mesh/tables/keys.ts";
-import { nodeIdField, ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { faultRecord } from "#base/problems/fault-record";
+import { isName } from "#base/readings/reading";
+import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { nodeKey, singleKey } from "#mesh/tables/keys";
+import { nodeIdField, ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 
 const NAME_BYTES_MAX = 64;
 const ADDRESS_BYTES_MAX = 262;

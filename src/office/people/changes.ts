@@ -1,6 +1,6 @@
 // Builds the changes of registered hosts. The page, the commands and the demo share it.
 
-import type { Change } from "../../base/change.ts";
+import type { Change } from "#base/change";
 import type { RegistrationDocument } from "./schemas.ts";
 
 /**

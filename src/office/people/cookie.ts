@@ -3,8 +3,8 @@
 // (https://webkit.org/tracking-prevention/).
 
 import * as v from "valibot";
-import { DAY_MS, SECOND_MS } from "../../base/time/time.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { DAY_MS, SECOND_MS } from "#base/time/time";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { ownersByMac } from "../network/owners.ts";
 import { personName, phoneCode } from "../network/schemas.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";

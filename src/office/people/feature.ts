@@ -5,8 +5,8 @@
 //
 // When a Pi dies, registrations stay. A person is unknown if no other Pi can look for her hosts.
 
-import type { Feature } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
+import type { Feature } from "#feature/feature";
+import { liveList } from "#feature/live-list";
 import { networkFeature } from "../network/feature.ts";
 import { peopleMetrics } from "./metrics.ts";
 import { peopleOperations } from "./operations.ts";

@@ -1,4 +1,4 @@
-import { gauge, type Metric, samplesBy } from "../../base/service.ts";
+import { gauge, type Metric, samplesBy } from "#base/service";
 import type { People } from "./people.ts";
 
 /** The numbers of people in the whole office. They name nobody. */

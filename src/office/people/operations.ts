@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { isPrivateMac } from "../../base/mac.ts";
-import { visibleJson } from "../../base/text/visible-text.ts";
-import { audienceOf, type Caller, type CallingHost } from "../../feature/caller.ts";
-import { list, textParameter } from "../../feature/fields.ts";
-import type { Operation } from "../../feature/operation.ts";
-import { Encoded, operation, Refused } from "../../feature/operation.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { isPrivateMac } from "#base/mac";
+import { visibleJson } from "#base/text/visible-text";
+import { audienceOf, type Caller, type CallingHost } from "#feature/caller";
+import { list, textParameter } from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { Encoded, operation, Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { macParameter } from "../network/mac-parameter.ts";
 import { PERSON_PATTERN, phoneCode } from "../network/schemas.ts";
 import { phoneTable } from "../network/tables.ts";

@@ -1,10 +1,10 @@
-import type { Change } from "../../base/change.ts";
-import { setNewest } from "../../base/set-newest.ts";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import type { CallingHost, RequestSender } from "../../feature/caller.ts";
-import type { ChangeAsker } from "../../feature/feature.ts";
-import { Refused } from "../../feature/operation.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
+import type { Change } from "#base/change";
+import { setNewest } from "#base/set-newest";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import type { CallingHost, RequestSender } from "#feature/caller";
+import type { ChangeAsker } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import type { NodeContext } from "#mesh/node-context";
 import type { Network } from "../network/network.ts";
 import { ownersByMac } from "../network/owners.ts";
 import { phoneTable } from "../network/tables.ts";

@@ -1,7 +1,7 @@
-import { groupBy } from "../../base/group-by.ts";
-import { type NodeId, splitAddress } from "../../base/id.ts";
-import { firstAddress, isInSubnet, isLinkLocal } from "../../base/ip.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
+import { groupBy } from "#base/group-by";
+import { type NodeId, splitAddress } from "#base/id";
+import { firstAddress, isInSubnet, isLinkLocal } from "#base/ip";
+import type { NodeContext } from "#mesh/node-context";
 import type { HostView } from "../network/host-views.ts";
 import { subnetTable } from "../network/tables.ts";
 import { SILENT_MS } from "../nodes/contact.ts";

@@ -1,10 +1,10 @@
-import type { Change } from "../../base/change.ts";
-import { parseMac } from "../../base/mac.ts";
-import type { CallingHost } from "../../feature/caller.ts";
-import type { ChangeAsker } from "../../feature/feature.ts";
-import { Refused } from "../../feature/operation.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import type { RegisterWrite } from "../../mesh/tables/register.ts";
+import type { Change } from "#base/change";
+import { parseMac } from "#base/mac";
+import type { CallingHost } from "#feature/caller";
+import type { ChangeAsker } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import type { RegisterWrite } from "#mesh/tables/register";
 import { ownersByMac } from "../network/owners.ts";
 import { personKey } from "../network/shared/person-name.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";

@@ -1,6 +1,6 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { instant } from "../../feature/fields.ts";
+import { groupBy } from "#base/group-by";
+import type { Millis } from "#base/time/time";
+import { instant } from "#feature/fields";
 import type { HostView } from "../network/host-views.ts";
 import type { PersonDocument } from "./schemas.ts";
 

@@ -1,4 +1,4 @@
-import type { ProblemAudience } from "../../base/problems/order.ts";
+import type { ProblemAudience } from "#base/problems/order";
 import type { PersonDocument } from "./schemas.ts";
 
 /** A person as a reader may see her. Only administrators learn when she or her devices left. */

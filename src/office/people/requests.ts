@@ -1,8 +1,8 @@
-import type { Service } from "../../base/service.ts";
-import { DAY_MS, MINUTE_MS } from "../../base/time/time.ts";
-import { TokenBucket } from "../../base/token-bucket.ts";
-import { orRefuse, Refused } from "../../feature/operation.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
+import type { Service } from "#base/service";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import { orRefuse, Refused } from "#feature/operation";
+import type { NodeContext } from "#mesh/node-context";
 import { requestedNames } from "../network/owners.ts";
 import { requestTable } from "../network/tables.ts";
 import { phonesOf } from "./phones.ts";

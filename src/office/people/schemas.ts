@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, optionalField, time } from "../../feature/fields.ts";
+import { described, list, optionalField, time } from "#feature/fields";
 import { hostSchema, personName, phoneCode } from "../network/schemas.ts";
 
 export const personBody = v.pipe(

@@ -5,11 +5,11 @@
 //
 // When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
 
-import type { Service } from "../../base/service.ts";
-import { atMost } from "../../base/time/deadline.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { Refused } from "../../feature/operation.ts";
+import type { Service } from "#base/service";
+import { atMost } from "#base/time/deadline";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";

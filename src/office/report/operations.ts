@@ -1,8 +1,8 @@
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
-import { textCell } from "../../base/text/csv-cell.ts";
-import { optionalField, textParameter } from "../../feature/fields.ts";
-import { type Encoded, type Operation, operation } from "../../feature/operation.ts";
+import { textCell } from "#base/text/csv-cell";
+import { optionalField, textParameter } from "#feature/fields";
+import { type Encoded, type Operation, operation } from "#feature/operation";
 import { csvFile } from "../history/documents.ts";
 import type { Reports } from "./feature.ts";
 import { type ReportDocument, reportSchema } from "./schemas.ts";

@@ -1,9 +1,9 @@
 // Turns the history of one room and one UTC day into flags for each minute. It reads nothing of
 // the present: only series, and the terms of that day.
 
-import type { Kind } from "../../base/readings/kind.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { endOfDay } from "../../base/time/week.ts";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { endOfDay } from "#base/time/week";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import type { ChartSteps, StepFigure } from "../history/chart-steps.ts";
 import type { Charts, Span } from "../history/charts.ts";

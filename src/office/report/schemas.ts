@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, roomFields, time, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, roomFields, time, wholeNumber, word } from "#feature/fields";
 import { FINDING_TYPES } from "./shared/findings.ts";
 
 /** Null: no sensor could tell. Shares are from 0 to 1. */

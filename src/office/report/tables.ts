@@ -1,15 +1,15 @@
-import { many, nested, record, text, uint } from "../../base/bytes/tlv.ts";
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { DAY_MS, type Millis, WALL_MS_MAX } from "../../base/time/time.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import { type Entry, VALUE_BYTES_MAX } from "../../mesh/protocol/replica/entry.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
-import { textKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import type { ToWrite } from "../../mesh/tables/table.ts";
+import { many, nested, record, text, uint } from "#base/bytes/tlv";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { DAY_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { type Entry, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
+import { textKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import type { ToWrite } from "#mesh/tables/table";
 
 /** A setting as JSON, from a time on. `terms.ts` checks it. */
 export interface TermChange {

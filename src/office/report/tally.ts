@@ -1,7 +1,7 @@
 // Adds up the days of rooms by local hours and working hours.
 
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { localTime, type Week, workingPeriod } from "../../base/time/week.ts";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { localTime, type Week, workingPeriod } from "#base/time/week";
 import type { Span } from "../history/charts.ts";
 import { KNOWN, QUARTER_MINUTES, type RoomDay, WAS } from "./room-day.ts";
 import type { ReportFigures } from "./schemas.ts";

@@ -2,12 +2,12 @@
 // with its time, so that a day is judged by the terms of that day, whenever it is computed.
 
 import * as v from "valibot";
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import type { Kind } from "#base/readings/kind";
+import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import type { Span } from "../history/charts.ts";

@@ -1,8 +1,8 @@
 // Builds the changes of rooms that people sign. The page, the commands and the demo share it.
 
 import { base64urlnopad } from "@scure/base";
-import type { Change } from "../../base/change.ts";
-import { nameOfRoomKey, roomKey } from "../../base/text/room-name.ts";
+import type { Change } from "#base/change";
+import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { PlanPicture, PlanPlace, RoomDocument } from "./schemas.ts";
 
 /** As base64, a part of the plan's picture has to fit into the value of a register. */

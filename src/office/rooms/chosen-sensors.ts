@@ -1,5 +1,5 @@
-import type { Kind } from "../../base/readings/kind.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import type { Kind } from "#base/readings/kind";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { isHeardByRadio, isPushed, isWirelessSensor, officeDevices } from "../devices/devices.ts";
 import type { Arrivals } from "../nodes/nodes.ts";

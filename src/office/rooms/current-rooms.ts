@@ -1,7 +1,7 @@
-import { isName } from "../../base/readings/reading.ts";
-import type { Millis } from "../../base/time/time.ts";
-import type { OriginState } from "../../mesh/protocol/replica/origin-state.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { isName } from "#base/readings/reading";
+import type { Millis } from "#base/time/time";
+import type { OriginState } from "#mesh/protocol/replica/origin-state";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { type Device, officeDevices } from "../devices/devices.ts";
 import {

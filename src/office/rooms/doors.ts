@@ -1,14 +1,14 @@
-import type { NodeId } from "../../base/id.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import {
   addToCounter,
   counterValue,
   type PnCounter,
   pnCounter,
-} from "../../mesh/protocol/crdt/pn-counter.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
-import type { WriteContext } from "../../mesh/tables/table.ts";
+} from "#mesh/protocol/crdt/pn-counter";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
+import type { WriteContext } from "#mesh/tables/table";
 import { mayReport } from "../devices/devices.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { DOORS_MAX, passagesTable, resetTable } from "./tables.ts";

@@ -7,11 +7,11 @@
 // When a Pi dies, the values of its sensors are marked as old, and other sensors of the room take
 // over. Everything that people set through it stays.
 
-import type { Kind } from "../../base/readings/kind.ts";
-import { isSlowKind } from "../../base/readings/kind.ts";
-import type { Metric, MetricScope, Service } from "../../base/service.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
+import type { Kind } from "#base/readings/kind";
+import { isSlowKind } from "#base/readings/kind";
+import type { Metric, MetricScope, Service } from "#base/service";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { liveList } from "#feature/live-list";
 import { devicesFeature } from "../devices/feature.ts";
 import { ReadingPublisher } from "../devices/reading-publisher.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";

@@ -1,7 +1,7 @@
-import { oncePer } from "../../base/once-per.ts";
-import { editDistance } from "../../base/text/edits.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import { type Words, wordsOf } from "../../base/text/words.ts";
+import { oncePer } from "#base/once-per";
+import { editDistance } from "#base/text/edits";
+import { roomKey } from "#base/text/room-name";
+import { type Words, wordsOf } from "#base/text/words";
 
 /**
  * Longer texts can't be the name of a room: names have up to 63 letters (`reading.ts`), plus some

@@ -1,6 +1,6 @@
-import { oncePer } from "../../base/once-per.ts";
-import { gauge, type Metric } from "../../base/service.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
+import { oncePer } from "#base/once-per";
+import { gauge, type Metric } from "#base/service";
+import { SECOND_MS } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import type { ReadingView, TargetView } from "./views.ts";
 

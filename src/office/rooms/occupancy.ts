@@ -1,8 +1,8 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { isImageName } from "../../base/text/distinct-name.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { isImageName } from "#base/text/distinct-name";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { silentNodes } from "../nodes/contact.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import type { RoomRules } from "./chosen-sensors.ts";

@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import type { Change } from "../../base/change.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import { valueAndAge } from "../../base/readings/measurement.ts";
-import { targetValue } from "../../base/readings/target-value.ts";
-import { roomKey } from "../../base/text/room-name.ts";
-import { type Caller, meets } from "../../feature/caller.ts";
-import type { ChangeAsker } from "../../feature/feature.ts";
+import type { Change } from "#base/change";
+import type { Kind } from "#base/readings/kind";
+import { valueAndAge } from "#base/readings/measurement";
+import { targetValue } from "#base/readings/target-value";
+import { roomKey } from "#base/text/room-name";
+import { type Caller, meets } from "#feature/caller";
+import type { ChangeAsker } from "#feature/feature";
 import {
   kindParameter,
   list,
@@ -13,9 +13,9 @@ import {
   roomKindParameter,
   roomParameter,
   textParameter,
-} from "../../feature/fields.ts";
-import type { Operation } from "../../feature/operation.ts";
-import { Encoded, encodedJson, operation, orRefuse, Refused } from "../../feature/operation.ts";
+} from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { Encoded, encodedJson, operation, orRefuse, Refused } from "#feature/operation";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { type Device, officeDevices } from "../devices/devices.ts";
 import { type Devices, devicesFeature } from "../devices/feature.ts";

@@ -1,5 +1,5 @@
-import { concatBytes, fromBase64url } from "../../base/bytes/bytes.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { concatBytes, fromBase64url } from "#base/bytes/bytes";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import type { PlanPicture } from "./schemas.ts";
 import { picturePartTable, pictureTable } from "./tables.ts";
 

@@ -1,9 +1,9 @@
-import { fault } from "../../base/problems/fault.ts";
-import type { Service } from "../../base/service.ts";
-import { SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ONLY } from "#mesh/tables/keys";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import { CONFIGURED_ROOMS_MAX, configuredRoomsTable, roomTable } from "./tables.ts";

@@ -2,13 +2,13 @@
 // A Pi or a device in a room counts more than that deletion. So if one half of a cut office deletes
 // a room while the other adds a device to it, the room stays, and no device is hidden.
 
-import type { Change } from "../../base/change.ts";
-import { nameOfRoomKey, roomKey } from "../../base/text/room-name.ts";
-import { Refused } from "../../feature/operation.ts";
-import { linkTable } from "../../feature/writers.ts";
-import type { NodeContext } from "../../mesh/node-context.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import type { Change } from "#base/change";
+import { nameOfRoomKey, roomKey } from "#base/text/room-name";
+import { Refused } from "#feature/operation";
+import { linkTable } from "#feature/writers";
+import type { NodeContext } from "#mesh/node-context";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { type Device, officeDevices } from "../devices/devices.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodeName, roomOfNode } from "../nodes/nodes.ts";

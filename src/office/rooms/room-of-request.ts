@@ -1,8 +1,8 @@
 // Finds the room that a caller means. These functions are for operations: they throw `Refused`.
 
-import { isRoomName, ROOM_NAME_LENGTH_MAX, roomKey } from "../../base/text/room-name.ts";
-import { wordsOf } from "../../base/text/words.ts";
-import { Refused } from "../../feature/operation.ts";
+import { isRoomName, ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
+import { wordsOf } from "#base/text/words";
+import { Refused } from "#feature/operation";
 import type { Rooms } from "./feature.ts";
 import { findRoom, RoomFinder, roomCalled } from "./find-room.ts";
 import { goneRooms } from "./room-life.ts";

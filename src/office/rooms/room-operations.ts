@@ -1,9 +1,9 @@
 // Adds, changes and deletes rooms.
 
 import * as v from "valibot";
-import { ROOM_NAME_PATTERN } from "../../base/text/room-name.ts";
-import { described, textParameter } from "../../feature/fields.ts";
-import { type Operation, operation } from "../../feature/operation.ts";
+import { ROOM_NAME_PATTERN } from "#base/text/room-name";
+import { described, textParameter } from "#feature/fields";
+import { type Operation, operation } from "#feature/operation";
 import { roomChange } from "./changes.ts";
 import type { Rooms } from "./feature.ts";
 import { additionOf, deletionOf } from "./room-life.ts";

@@ -1,7 +1,7 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { KINDS, type Kind } from "../../base/readings/kind.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { KINDS, type Kind } from "#base/readings/kind";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 
 /** The value of one sensor. Booleans are 1 and 0. */
 export interface SensorValue {

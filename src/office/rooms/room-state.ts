@@ -1,6 +1,6 @@
 // Whether a room is free. The page, answers, commands and integrations all show this result.
 
-import type { Kind } from "../../base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import type { RoomView } from "./views.ts";
 
 export const ROOM_STATES = ["free", "in-use", "booked", "empty", "unknown"] as const;

@@ -1,13 +1,13 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { isBooleanKind, isHistoryKind, isRoomKind, unitOf } from "../../base/readings/kind.ts";
-import { HLC_DRIFT_MS_MAX } from "../../base/time/hlc.ts";
-import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import type { HeldEntry } from "../../mesh/protocol/replica/origin-state.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { isBooleanKind, isHistoryKind, isRoomKind, unitOf } from "#base/readings/kind";
+import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
+import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { deviceOfSensor } from "../devices/changes.ts";
 import {
   type Device,

@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import { oncePer } from "../../base/once-per.ts";
-import { fitsKind, measurementSchema, VALUE_RULE } from "../../base/readings/measurement.ts";
-import { nameOfRoomKey, PLACE_LENGTH_MAX, PLACE_PATTERN } from "../../base/text/room-name.ts";
-import { visibleJson } from "../../base/text/visible-text.ts";
+import { oncePer } from "#base/once-per";
+import { fitsKind, measurementSchema, VALUE_RULE } from "#base/readings/measurement";
+import { nameOfRoomKey, PLACE_LENGTH_MAX, PLACE_PATTERN } from "#base/text/room-name";
+import { visibleJson } from "#base/text/visible-text";
 import {
   described,
   instant,
@@ -19,7 +19,7 @@ import {
   value,
   wholeNumber,
   word,
-} from "../../feature/fields.ts";
+} from "#feature/fields";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import { ROOM_STATES, roomState, STATE_REASONS } from "./room-state.ts";
 import type { ReadingView, RoomView, TargetView } from "./views.ts";

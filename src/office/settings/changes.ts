@@ -1,8 +1,8 @@
 // Builds the changes of settings that an administrator signs. The page and the commands share it.
 
-import type { Change } from "../../base/change.ts";
-import { isVisitorTarget } from "../../base/readings/target-value.ts";
-import { isMapping, mappingOf, type Values, valueAt } from "../../base/settings/values.ts";
+import type { Change } from "#base/change";
+import { isVisitorTarget } from "#base/readings/target-value";
+import { isMapping, mappingOf, type Values, valueAt } from "#base/settings/values";
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
 import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";

@@ -6,8 +6,8 @@
 //
 // When a Pi dies or is removed, the settings that were made through it stay.
 
-import type { Feature } from "../../feature/feature.ts";
-import { orRefuse } from "../../feature/operation.ts";
+import type { Feature } from "#feature/feature";
+import { orRefuse } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import { settingsOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";

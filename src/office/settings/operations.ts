@@ -1,7 +1,7 @@
-import { readBuiltFile } from "../../base/built-file.ts";
-import { meets } from "../../feature/caller.ts";
-import type { Operation } from "../../feature/operation.ts";
-import { encodedJson, operation } from "../../feature/operation.ts";
+import { readBuiltFile } from "#base/built-file";
+import { meets } from "#feature/caller";
+import type { Operation } from "#feature/operation";
+import { encodedJson, operation } from "#feature/operation";
 import { settingsFormSchema, settingsSchema } from "./schemas.ts";
 import type { SharedSettings } from "./shared-settings.ts";
 import { settingsDocument } from "./view.ts";

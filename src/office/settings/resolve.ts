@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import type { AdviceRule } from "../../base/readings/advice-rule.ts";
-import { type InputMistake, mistakeLine, reason } from "../../base/settings/mistake.ts";
-import { mapping } from "../../base/settings/schema-values.ts";
-import { secretHint, type Values, withValue } from "../../base/settings/values.ts";
-import { nearest } from "../../base/text/nearest.ts";
-import { type ConfigMistake, findProblems } from "../../config/check.ts";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
+import { mapping } from "#base/settings/schema-values";
+import { secretHint, type Values, withValue } from "#base/settings/values";
+import { nearest } from "#base/text/nearest";
+import { type ConfigMistake, findProblems } from "#config/check";
 import {
   adviceRule,
   announcement,
@@ -12,8 +12,8 @@ import {
   type OfficeSettings,
   officeSchema,
   SCHEMA_BY_KEY,
-} from "../../config/office-schema.ts";
-import { fileSchema } from "../../config/schema.ts";
+} from "#config/office-schema";
+import { fileSchema } from "#config/schema";
 import { hostFor } from "./secrets.ts";
 import { adviceIn } from "./shared/ready-rules.ts";
 

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, time } from "../../feature/fields.ts";
+import { described, list, time } from "#feature/fields";
 
 const lostValue = v.object({
   key: v.string(),

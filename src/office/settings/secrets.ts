@@ -1,4 +1,4 @@
-import { SECRET_NAME, secretHint } from "../../base/settings/values.ts";
+import { SECRET_NAME, secretHint } from "#base/settings/values";
 
 // A secret is stored as it is, because every Pi may have to use it. It is never shown.
 

@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { record, text, uint } from "../../base/bytes/tlv.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { administrators } from "../../feature/writers.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { singleKey, textKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { type RegisterRow, register } from "../../mesh/tables/register.ts";
+import { record, text, uint } from "#base/bytes/tlv";
+import { oncePer } from "#base/once-per";
+import { administrators } from "#feature/writers";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { singleKey, textKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { type RegisterRow, register } from "#mesh/tables/register";
 import { visitorRights } from "./changes.ts";
 import { checkSetting, resolve } from "./resolve.ts";
 import { canBeSecret } from "./secrets.ts";

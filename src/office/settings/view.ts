@@ -1,7 +1,7 @@
-import { type Values, withValue } from "../../base/settings/values.ts";
-import { instant } from "../../feature/fields.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import type { RegisterWrite } from "../../mesh/tables/register.ts";
+import { type Values, withValue } from "#base/settings/values";
+import { instant } from "#feature/fields";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import type { RegisterWrite } from "#mesh/tables/register";
 import { nodeName } from "../nodes/nodes.ts";
 import { checkSetting, problemsText } from "./resolve.ts";
 import type { SettingsDocument } from "./schemas.ts";

@@ -1,7 +1,7 @@
-import { hoursOf, type Week } from "../../base/time/week.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { hoursOf, type Week } from "#base/time/week";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { currentSettings, settingsTable, zoneTable } from "./tables.ts";
 
 /** Another Pi may know more zones than this one, but must not put any text in front of people. */

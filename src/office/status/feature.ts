@@ -2,14 +2,14 @@
 //
 // It has no table. When the Pi dies, nobody answers; the others still list it under `nodes`.
 
-import { rulesOf } from "../../base/problems/problem-types.ts";
-import { visibleJson } from "../../base/text/visible-text.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { meets } from "../../feature/caller.ts";
-import type { Feature, FeatureContext } from "../../feature/feature.ts";
-import { instant, seconds } from "../../feature/fields.ts";
-import { liveList } from "../../feature/live-list.ts";
-import { encodedJson, operation } from "../../feature/operation.ts";
+import { rulesOf } from "#base/problems/problem-types";
+import { visibleJson } from "#base/text/visible-text";
+import type { Millis } from "#base/time/time";
+import { meets } from "#feature/caller";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { instant, seconds } from "#feature/fields";
+import { liveList } from "#feature/live-list";
+import { encodedJson, operation } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import { problemAt } from "../nodes/problems.ts";
 import { settingsFeature } from "../settings/feature.ts";

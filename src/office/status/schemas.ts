@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { described, list, nodeId, time, word } from "../../feature/fields.ts";
-import { problemSchema } from "../../feature/problem-schema.ts";
+import { described, list, nodeId, time, word } from "#feature/fields";
+import { problemSchema } from "#feature/problem-schema";
 
 /** The history on the card of the Pi that answers. */
 export const historySpaceSchema = v.object({

@@ -4,9 +4,9 @@ import {
   type Preset,
   THERMOSTAT_MODES,
   type ThermostatState,
-} from "../../base/readings/thermostat.ts";
-import type { Millis } from "../../base/time/time.ts";
-import { finite } from "../../feature/fields.ts";
+} from "#base/readings/thermostat";
+import type { Millis } from "#base/time/time";
+import { finite } from "#feature/fields";
 
 /** The settings of a room's thermostat. Temperatures are in °C. */
 export const thermostatPolicySchema = v.strictObject({

@@ -1,8 +1,8 @@
 // Builds the changes of thermostats that people sign. The page, the commands and the demo share it.
 
-import type { Change } from "../../base/change.ts";
-import type { Preset, ThermostatMode } from "../../base/readings/thermostat.ts";
-import type { WrittenHours } from "../../base/time/week.ts";
+import type { Change } from "#base/change";
+import type { Preset, ThermostatMode } from "#base/readings/thermostat";
+import type { WrittenHours } from "#base/time/week";
 import type { ThermostatDocument } from "./schemas.ts";
 
 export function modeChange(room: string, mode: ThermostatMode): Change {

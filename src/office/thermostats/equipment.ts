@@ -1,7 +1,7 @@
-import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import type { ThermostatMode } from "../../base/readings/thermostat.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import type { ThermostatMode } from "#base/readings/thermostat";
+import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, type OutputDevice, officeDevices } from "../devices/devices.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";

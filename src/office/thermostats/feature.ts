@@ -6,8 +6,8 @@
 //
 // When a Pi dies, nothing of a thermostat is lost.
 
-import type { Feature } from "../../feature/feature.ts";
-import { liveList } from "../../feature/live-list.ts";
+import type { Feature } from "#feature/feature";
+import { liveList } from "#feature/live-list";
 import { roomsFeature } from "../rooms/feature.ts";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
 import { roomProblems } from "./room-problems.ts";

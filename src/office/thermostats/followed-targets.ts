@@ -1,8 +1,8 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { AdviceRule } from "../../base/readings/advice-rule.ts";
-import type { Kind } from "../../base/readings/kind.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ofTables } from "../../mesh/tables/cached.ts";
+import { groupBy } from "#base/group-by";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import type { Kind } from "#base/readings/kind";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";

@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import type { Change } from "../../base/change.ts";
-import type { ChangeAsker } from "../../feature/feature.ts";
-import { list, roomParameter } from "../../feature/fields.ts";
-import { type Operation, operation, orRefuse, Refused } from "../../feature/operation.ts";
+import type { Change } from "#base/change";
+import type { ChangeAsker } from "#feature/feature";
+import { list, roomParameter } from "#feature/fields";
+import { type Operation, operation, orRefuse, Refused } from "#feature/operation";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";

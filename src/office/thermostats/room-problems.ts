@@ -1,9 +1,9 @@
 // The problems of rooms: old values, a paused thermostat, and air that people find unpleasant.
 
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { type Problem, problemOf } from "../../base/problems/problem.ts";
-import { nameOfRoomKey } from "../../base/text/room-name.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { type Problem, problemOf } from "#base/problems/problem";
+import { nameOfRoomKey } from "#base/text/room-name";
+import type { FeatureContext } from "#feature/feature";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";

@@ -4,9 +4,9 @@ import {
   THERMOSTAT_MODES,
   THERMOSTAT_OVERRIDES,
   THERMOSTAT_STATES,
-} from "../../base/readings/thermostat.ts";
-import type { WrittenHours } from "../../base/time/week.ts";
-import { described, list, optionalField, time, unit, word } from "../../feature/fields.ts";
+} from "#base/readings/thermostat";
+import type { WrittenHours } from "#base/time/week";
+import { described, list, optionalField, time, unit, word } from "#feature/fields";
 
 /** The thermostat of a room with heating or cooling. */
 export const thermostatSchema = v.object({

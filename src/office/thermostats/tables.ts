@@ -1,14 +1,14 @@
 import * as v from "valibot";
-import { record, uint } from "../../base/bytes/tlv.ts";
-import { isVisitorTarget } from "../../base/readings/target-value.ts";
-import { THERMOSTAT_MODES, type ThermostatMode } from "../../base/readings/thermostat.ts";
-import type { WrittenHours } from "../../base/time/week.ts";
-import { roomTemperature } from "../../config/office-schema.ts";
-import { writtenHours } from "../../config/week-schema.ts";
-import { administrator } from "../../feature/writers.ts";
-import { keyOfParts, nameKey, wordKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { record, uint } from "#base/bytes/tlv";
+import { isVisitorTarget } from "#base/readings/target-value";
+import { THERMOSTAT_MODES, type ThermostatMode } from "#base/readings/thermostat";
+import type { WrittenHours } from "#base/time/week";
+import { roomTemperature } from "#config/office-schema";
+import { writtenHours } from "#config/week-schema";
+import { administrator } from "#feature/writers";
+import { keyOfParts, nameKey, wordKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 import { roomUser, targetTable } from "../rooms/tables.ts";
 import { visitorsMay } from "../settings/tables.ts";
 

@@ -1,20 +1,20 @@
-import { isAirConditioner, isValve } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import type { Change } from "../../base/change.ts";
-import type { Kind } from "../../base/readings/kind.ts";
+import type { Change } from "#base/change";
+import type { Kind } from "#base/readings/kind";
 import type {
   Preset,
   ThermostatMode,
   ThermostatOverride,
   ThermostatState,
-} from "../../base/readings/thermostat.ts";
-import { explainThermostat } from "../../base/readings/thermostat.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { WriteRefusal } from "../../base/service.ts";
-import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { Week, WrittenHours } from "../../base/time/week.ts";
-import { endOfDay, hoursOf, workingPeriod } from "../../base/time/week.ts";
-import type { FeatureContext } from "../../feature/feature.ts";
-import { instant } from "../../feature/fields.ts";
+} from "#base/readings/thermostat";
+import { explainThermostat } from "#base/readings/thermostat";
+import { err, ok, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Week, WrittenHours } from "#base/time/week";
+import { endOfDay, hoursOf, workingPeriod } from "#base/time/week";
+import type { FeatureContext } from "#feature/feature";
+import { instant } from "#feature/fields";
+import { isAirConditioner, isValve } from "#firmware-bridge/outputs/catalogue";
 import type { OutputDevice } from "../devices/devices.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";

@@ -1,5 +1,5 @@
-import { localTime } from "../../base/time/week.ts";
-import { instant } from "../../feature/fields.ts";
+import { localTime } from "#base/time/week";
+import { instant } from "#feature/fields";
 import { nodeName } from "../nodes/nodes.ts";
 import { writerOf } from "../people/phones.ts";
 import type { AnyTargetView, TargetView } from "../rooms/views.ts";

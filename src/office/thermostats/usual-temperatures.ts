@@ -1,5 +1,5 @@
-import { isAirConditioner } from "../../../firmware-bridge/src/outputs/catalogue.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
+import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { settingsTable } from "../settings/tables.ts";
 import type { Equipment } from "./equipment.ts";
 import { thermostatTable } from "./tables.ts";

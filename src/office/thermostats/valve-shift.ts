@@ -1,4 +1,4 @@
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 
 /** In °C. */
 const SHIFT_MAX = 6;

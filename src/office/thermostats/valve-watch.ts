@@ -1,5 +1,5 @@
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import { HOUR_MS, type Millis } from "../../base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { HOUR_MS, type Millis } from "#base/time/time";
 import type { ValveRoom } from "./valve-shift.ts";
 
 /** A room is far from its target from here on, in °C. People and the sun warm it too. Guesses. */

@@ -1,6 +1,6 @@
 // Builds the changes that an administrator signs for updates. The page and the commands share it.
 
-import type { Change } from "../../base/change.ts";
+import type { Change } from "#base/change";
 import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
 
 /**

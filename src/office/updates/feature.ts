@@ -6,9 +6,9 @@
 // When a Pi dies before its turn, it is skipped and catches up later. When it dies in its trial,
 // the rollout stops until it is back and well, or until an administrator resumes without it.
 
-import { meets } from "../../feature/caller.ts";
-import type { Feature } from "../../feature/feature.ts";
-import { operation } from "../../feature/operation.ts";
+import { meets } from "#feature/caller";
+import type { Feature } from "#feature/feature";
+import { operation } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import * as schemas from "./schemas.ts";
 import { cancelTable, restartTable, skipTable, updaterTable, updateTable } from "./tables.ts";

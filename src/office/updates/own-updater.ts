@@ -1,8 +1,8 @@
 // This Pi's side of a rollout: what it tells the office of its updater, and when it gives an order.
 
 import * as v from "valibot";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { localTime, type Week, workingPeriod } from "../../base/time/week.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { localTime, type Week, workingPeriod } from "#base/time/week";
 import { AUTOMATIC, type UpdateTarget } from "./rollout.ts";
 import {
   LOG_LINE_BYTES_MAX,

@@ -1,10 +1,10 @@
 // The turns of an update. Every Pi computes them from what all Pis say, with no leader and no
 // lock. Pis that hear the same come to the same result; each part of a cut network has its own.
 
-import type { NodeId } from "../../base/id.ts";
-import { compareVersions } from "../../base/text/version.ts";
-import { MINUTE_MS, type Millis } from "../../base/time/time.ts";
-import { compareTexts } from "../../mesh/protocol/crdt/lattice.ts";
+import type { NodeId } from "#base/id";
+import { compareVersions } from "#base/text/version";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { PiUpdateState } from "./schemas.ts";
 import type { UpdaterReport } from "./tables.ts";
 

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { described, list, nodeId, time, wholeNumber, word } from "../../feature/fields.ts";
+import { described, list, nodeId, time, wholeNumber, word } from "#feature/fields";
 
 const PI_UPDATE_STATES = [
   "current",

@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import { many, mapped, nested, oneOf, optional, record, text, uint } from "../../base/bytes/tlv.ts";
-import { VERSION_PATTERN } from "../../base/text/version.ts";
-import { administrators, EXAMPLE_KEY } from "../../feature/writers.ts";
-import { nodeKey, ONLY, singleKey } from "../../mesh/tables/keys.ts";
-import { ownTable } from "../../mesh/tables/own-table.ts";
-import { register } from "../../mesh/tables/register.ts";
+import { many, mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
+import { VERSION_PATTERN } from "#base/text/version";
+import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
 
 export const LOG_LINES_MAX = 8;
 export const LOG_LINE_BYTES_MAX = 200;

@@ -1,9 +1,9 @@
-import { equalBytes } from "../../base/bytes/bytes.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { Service } from "../../base/service.ts";
-import { HOUR_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import type { FeatureContext, UpdaterFiles } from "../../feature/feature.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import type { Service } from "#base/service";
+import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext, UpdaterFiles } from "#feature/feature";
+import { ONLY } from "#mesh/tables/keys";
 import { contactWith } from "../nodes/contact.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";

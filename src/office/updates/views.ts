@@ -1,10 +1,10 @@
 // The document and the problems of updates.
 
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Problem } from "../../base/problems/problem.ts";
-import { compareVersions } from "../../base/text/version.ts";
-import { instant } from "../../feature/fields.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { compareVersions } from "#base/text/version";
+import { instant } from "#feature/fields";
+import { ONLY } from "#mesh/tables/keys";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import { problemAt } from "../nodes/problems.ts";

@@ -1,11 +1,11 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { splitAddress } from "../../base/id.ts";
-import type { Log } from "../../base/log.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../base/time/time.ts";
-import { NetworkWatch } from "../../mesh/discovery/interfaces.ts";
+import { splitAddress } from "#base/id";
+import type { Log } from "#base/log";
+import { err, ok, type Result } from "#base/result";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { NetworkWatch } from "#mesh/discovery/interfaces";
 import { readIfThere } from "../keys/identity.ts";
 import { makeRootKey } from "../keys/root-key.ts";
 import { dropRootKey, keepRootKey } from "../keys/root-key-file.ts";

@@ -1,11 +1,11 @@
 // A new Pi connects to a member, reads its greeting, sends a permit, and gets one answer. The
 // permit names the key that TLS has verified, so nobody else can use it.
 
-import { bytes, oneOf, optional, record } from "../../base/bytes/tlv.ts";
-import type { NodeId } from "../../base/id.ts";
-import type { JoinResponder } from "../../mesh/links/port.ts";
-import { CREDENTIAL_BYTES_MAX } from "../../mesh/protocol/replica/incarnation-start.ts";
-import { nodeIdField } from "../../mesh/tables/own-table.ts";
+import { bytes, oneOf, optional, record } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
+import type { JoinResponder } from "#mesh/links/port";
+import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
+import { nodeIdField } from "#mesh/tables/own-table";
 import { JOIN_REFUSALS, type Members } from "../members/members.ts";
 import { permitRecord } from "../members/tables.ts";
 

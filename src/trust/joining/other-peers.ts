@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
-import { type Address, parseAddress, splitAddress } from "../../base/id.ts";
-import { machineAddresses } from "../../base/network/listen.ts";
-import type { Config } from "../../config/config.ts";
+import { type Address, parseAddress, splitAddress } from "#base/id";
+import { machineAddresses } from "#base/network/listen";
+import type { Config } from "#config/config";
 
 /** The addresses in `mesh.peers`, without this node's own: one list can serve all Pis. */
 export function otherPeers({ peers, listen }: Config["mesh"]): readonly Address[] {

@@ -2,7 +2,7 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { textOrEmpty } from "../../base/optional-file.ts";
+import { textOrEmpty } from "#base/optional-file";
 
 /** Holds the id of the process, a space, and the line. */
 const WAITING_FILE = "waiting";

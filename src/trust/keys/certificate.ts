@@ -2,9 +2,9 @@ import { type ExecException, execFile } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { equalBytes } from "../../base/bytes/bytes.ts";
-import { textOrEmpty } from "../../base/optional-file.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import { textOrEmpty } from "#base/optional-file";
+import { err, ok, type Result } from "#base/result";
 import { type Identity, rawPublicKey, writeSecret } from "./identity.ts";
 
 const CERTIFICATE_FILE = "identity.crt";

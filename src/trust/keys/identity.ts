@@ -20,9 +20,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { SEED_BYTES } from "../../base/change.ts";
-import { keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import { SEED_BYTES } from "#base/change";
+import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
+import { err, ok, type Result } from "#base/result";
 
 /** An Ed25519 key pair. Its public key is the node's identity. */
 export interface Identity {

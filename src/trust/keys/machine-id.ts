@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { textOrEmpty } from "../../base/optional-file.ts";
+import { textOrEmpty } from "#base/optional-file";
 
 /** The Pi's serial number, which does not move with a copied card; otherwise Linux' machine id. */
 const SOURCES = ["/proc/device-tree/serial-number", "/etc/machine-id"];

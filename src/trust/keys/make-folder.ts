@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { err, ok, type Result } from "../../base/result.ts";
+import { err, ok, type Result } from "#base/result";
 
 /** Only the service's user may read it. */
 const FOLDER_MODE = 0o700;

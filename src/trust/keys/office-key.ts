@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { NodeId } from "../../base/id.ts";
+import type { NodeId } from "#base/id";
 import type { OfficeKey } from "../members/credential.ts";
 import { createVerifier } from "./identity.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { textOrEmpty } from "../../base/optional-file.ts";
-import { recoverySeed } from "../../office/access/shared/recovery-key.ts";
+import { textOrEmpty } from "#base/optional-file";
+import { recoverySeed } from "#office/access/shared/recovery-key";
 import { createSecret } from "./identity.ts";
 
 export const ROOT_KEY_FILE = "mesh-root-key.txt";

@@ -1,10 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
-import { SEED_BYTES } from "../../base/change.ts";
-import {
-  recoveryKeyText,
-  setupCode,
-  setupLinkOf,
-} from "../../office/access/shared/recovery-key.ts";
+import { SEED_BYTES } from "#base/change";
+import { recoveryKeyText, setupCode, setupLinkOf } from "#office/access/shared/recovery-key";
 import { type Identity, identityOfSeed } from "./identity.ts";
 import { keptRootSeed } from "./root-key-file.ts";
 

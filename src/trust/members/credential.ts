@@ -5,18 +5,18 @@
 // - a permit: the key of a join code signed this Pi's key;
 // - a proof that an administrator made that code.
 
-import { utf8 } from "../../base/bytes/bytes.ts";
-import { bytes, many, nested, record, uint } from "../../base/bytes/tlv.ts";
-import { bytesToSign, type SignedChange, type Signer, valueHash } from "../../base/change.ts";
-import type { NodeId } from "../../base/id.ts";
-import { administratorsTable, ownerTable } from "../../feature/writers.ts";
-import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
-import { CREDENTIAL_BYTES_MAX } from "../../mesh/protocol/replica/incarnation-start.ts";
-import type { Replica, ReplicaPorts } from "../../mesh/protocol/replica/replica.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
-import { nodeIdField } from "../../mesh/tables/own-table.ts";
-import type { Register } from "../../mesh/tables/register.ts";
-import { decodeWrite, encodeSigned } from "../../mesh/tables/register-write.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { bytes, many, nested, record, uint } from "#base/bytes/tlv";
+import { bytesToSign, type SignedChange, type Signer, valueHash } from "#base/change";
+import type { NodeId } from "#base/id";
+import { administratorsTable, ownerTable } from "#feature/writers";
+import { SIGNATURE_BYTES } from "#mesh/protocol/replica/entry";
+import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
+import type { Replica, ReplicaPorts } from "#mesh/protocol/replica/replica";
+import { ONLY } from "#mesh/tables/keys";
+import { nodeIdField } from "#mesh/tables/own-table";
+import type { Register } from "#mesh/tables/register";
+import { decodeWrite, encodeSigned } from "#mesh/tables/register-write";
 import { joinCodeTable, NAMES_MAX, type Permit, permitRecord } from "./tables.ts";
 
 /** A Pi asks any member, so the chains of 200 Pis have about 6 admissions, and seldom 14. */

@@ -5,7 +5,7 @@
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { base64urlnopad } from "@scure/base";
-import { utf8 } from "../../base/bytes/bytes.ts";
+import { utf8 } from "#base/bytes/bytes";
 
 /** 72 bits: too many to find another key with the mark of a given one. */
 export const MARK_LENGTH = 12;

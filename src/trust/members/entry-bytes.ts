@@ -1,5 +1,5 @@
-import { concatBytes, utf8 } from "../../base/bytes/bytes.ts";
-import { keyOfNodeId, type NodeId } from "../../base/id.ts";
+import { concatBytes, utf8 } from "#base/bytes/bytes";
+import { keyOfNodeId, type NodeId } from "#base/id";
 
 /** Prefix of signed entries, so that no other signature of a key can be used as one. */
 const ENTRY_DOMAIN = utf8("watercooler entry 1\0");

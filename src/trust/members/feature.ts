@@ -6,8 +6,8 @@
 //
 // When a Pi dies, it stays a member until somebody removes it. The Pis that it admitted stay too.
 
-import { type Fault, fault } from "../../base/problems/fault.ts";
-import type { Feature } from "../../feature/feature.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Feature } from "#feature/feature";
 import type { TrustContext } from "../trust-context.ts";
 import { KeptPackage } from "./kept-package.ts";
 import type { Members } from "./members.ts";

@@ -1,9 +1,9 @@
-import { bytes, record, text, uint } from "../../base/bytes/tlv.ts";
-import { type Address, keyOfNodeId, type NodeId, nodeIdOfKey } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import type { LinkFailure, PeerHello } from "../../mesh/links/port.ts";
-import { addresses, WIRE_VERSION, WIRE_VERSION_MIN } from "../../mesh/protocol/overlay/codec.ts";
-import { CREDENTIAL_BYTES_MAX } from "../../mesh/protocol/replica/incarnation-start.ts";
+import { bytes, record, text, uint } from "#base/bytes/tlv";
+import { type Address, keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
+import { err, ok, type Result } from "#base/result";
+import type { LinkFailure, PeerHello } from "#mesh/links/port";
+import { addresses, WIRE_VERSION, WIRE_VERSION_MIN } from "#mesh/protocol/overlay/codec";
+import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
 import type { Mesh } from "./membership.ts";
 
 const hello = record({

@@ -1,7 +1,7 @@
 // Tells an administrator from where another Pi can get Watercooler.
 
 import * as v from "valibot";
-import type { NodeId } from "../../base/id.ts";
+import type { NodeId } from "#base/id";
 import type { PackageFile } from "./kept-package.ts";
 import { type InstallerDocument, installerSchema } from "./schemas.ts";
 

@@ -1,7 +1,7 @@
-import { concatBytes, equalBytes, utf8 } from "../../base/bytes/bytes.ts";
-import { checksum, crockford, fromCrockford } from "../../base/bytes/crockford.ts";
-import { keyOfNodeId, type NodeId } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
+import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
+import { checksum, crockford, fromCrockford } from "#base/bytes/crockford";
+import { keyOfNodeId, type NodeId } from "#base/id";
+import { err, ok, type Result } from "#base/result";
 
 /** 128 bits: too many to guess. */
 export const SECRET_BYTES = 16;

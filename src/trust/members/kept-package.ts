@@ -3,10 +3,10 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
-import { statOf } from "../../base/optional-file.ts";
-import { setNewest } from "../../base/set-newest.ts";
-import type { Clock } from "../../base/time/time.ts";
-import { TokenBucket } from "../../base/token-bucket.ts";
+import { statOf } from "#base/optional-file";
+import { setNewest } from "#base/set-newest";
+import type { Clock } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 
 /** Enough for a person who tries again, and for several Pis behind one router. A guess. */
 export const DOWNLOADS_BURST_MAX = 10;

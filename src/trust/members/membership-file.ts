@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import * as v from "valibot";
-import { type NodeId, parseNodeId } from "../../base/id.ts";
-import { err, ok, type Result } from "../../base/result.ts";
-import { parseJson } from "../../base/text/json.ts";
+import { type NodeId, parseNodeId } from "#base/id";
+import { err, ok, type Result } from "#base/result";
+import { parseJson } from "#base/text/json";
 import { readIfThere, writeSecret } from "../keys/identity.ts";
 
 const FILE = "membership.json";

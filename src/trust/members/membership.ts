@@ -1,15 +1,12 @@
-import { toHex } from "../../base/bytes/bytes.ts";
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { administrator, administratorsTable, ownerTable } from "../../feature/writers.ts";
-import type { CapacityRules } from "../../mesh/protocol/replica/capacity.ts";
-import type { Entry } from "../../mesh/protocol/replica/entry.ts";
-import {
-  decodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../mesh/protocol/replica/incarnation-start.ts";
-import type { Replica } from "../../mesh/protocol/replica/replica.ts";
-import { ONLY } from "../../mesh/tables/keys.ts";
+import { toHex } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { administrator, administratorsTable, ownerTable } from "#feature/writers";
+import type { CapacityRules } from "#mesh/protocol/replica/capacity";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { decodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ONLY } from "#mesh/tables/keys";
 import { type CodeMaker, type Credential, type OfficeKey, readCredential } from "./credential.ts";
 import { type Ending, keeps } from "./ending.ts";
 import { tagOf } from "./join-code.ts";

@@ -1,8 +1,8 @@
 import * as v from "valibot";
-import type { NodeId } from "../../base/id.ts";
-import { textOrEmpty } from "../../base/optional-file.ts";
-import { list, textParameter } from "../../feature/fields.ts";
-import { Encoded, type Operation, operation, Refused } from "../../feature/operation.ts";
+import type { NodeId } from "#base/id";
+import { textOrEmpty } from "#base/optional-file";
+import { list, textParameter } from "#feature/fields";
+import { Encoded, type Operation, operation, Refused } from "#feature/operation";
 import type { MembersOfOffice } from "./feature.ts";
 import { installerDocument } from "./installer.ts";
 import {

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { list, nodeId, time, wholeNumber, word } from "../../feature/fields.ts";
-import { allDeviceSettingsSchema } from "../../office/devices/schemas.ts";
+import { list, nodeId, time, wholeNumber, word } from "#feature/fields";
+import { allDeviceSettingsSchema } from "#office/devices/schemas";
 
 export const USES_MAX = 200;
 

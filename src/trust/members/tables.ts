@@ -1,14 +1,14 @@
 import * as v from "valibot";
-import { bytes, many, record, text } from "../../base/bytes/tlv.ts";
-import type { NodeId } from "../../base/id.ts";
-import { oncePer } from "../../base/once-per.ts";
-import { WALL_MS_MAX } from "../../base/time/time.ts";
-import { administrators, EXAMPLE_KEY, removers } from "../../feature/writers.ts";
-import { SIGNATURE_BYTES } from "../../mesh/protocol/replica/entry.ts";
-import type { Replica, ReplicaPorts } from "../../mesh/protocol/replica/replica.ts";
-import { keyOfParts, nodeKey, textKey } from "../../mesh/tables/keys.ts";
-import { nodeIdField, ownTable } from "../../mesh/tables/own-table.ts";
-import { register, type Written } from "../../mesh/tables/register.ts";
+import { bytes, many, record, text } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import { WALL_MS_MAX } from "#base/time/time";
+import { administrators, EXAMPLE_KEY, removers } from "#feature/writers";
+import { SIGNATURE_BYTES } from "#mesh/protocol/replica/entry";
+import type { Replica, ReplicaPorts } from "#mesh/protocol/replica/replica";
+import { keyOfParts, nodeKey, textKey } from "#mesh/tables/keys";
+import { nodeIdField, ownTable } from "#mesh/tables/own-table";
+import { register, type Written } from "#mesh/tables/register";
 import {
   DIGEST_LENGTH,
   digestOf,

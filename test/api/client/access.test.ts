@@ -9,16 +9,16 @@ import {
   fetchRecoveryKey,
   makeLink,
   type Session,
-} from "../../../src/api/client/access.ts";
-import { signChange } from "../../../src/api/client/changes.ts";
-import { deviceToEdit } from "../../../src/api/client/edits.ts";
-import { type Key, keyOfSeed, newKey } from "../../../src/api/client/keys.ts";
-import { nameOwner, previewLeaving, removeAdministrator } from "../../../src/api/client/leaving.ts";
-import { seal } from "../../../src/api/client/sealing.ts";
-import { bytesToSign, valueHash } from "../../../src/base/change.ts";
-import type { NodeId } from "../../../src/base/id.ts";
-import type { SetDocument } from "../../../src/office/access/schemas.ts";
-import { recoveryKeyText } from "../../../src/office/access/shared/recovery-key.ts";
+} from "#api/client/access";
+import { signChange } from "#api/client/changes";
+import { deviceToEdit } from "#api/client/edits";
+import { type Key, keyOfSeed, newKey } from "#api/client/keys";
+import { nameOwner, previewLeaving, removeAdministrator } from "#api/client/leaving";
+import { seal } from "#api/client/sealing";
+import { bytesToSign, valueHash } from "#base/change";
+import type { NodeId } from "#base/id";
+import type { SetDocument } from "#office/access/schemas";
+import { recoveryKeyText } from "#office/access/shared/recovery-key";
 
 const SEED = new Uint8Array(randomBytes(32));
 const recovery = keyOfSeed(SEED);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { isStrongPassword } from "../../../src/api/client/password-strength.ts";
-import { DEMO_OWNER } from "../../../src/demo/schemas.ts";
+import { isStrongPassword } from "#api/client/password-strength";
+import { DEMO_OWNER } from "#demo/schemas";
 
 const NAME = "Zbyšek Oyelaran-Quist";
 const built = (path: string) =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { scryptSync } from "node:crypto";
 import test from "node:test";
-import { keyOfPassword, proposePassword } from "../../../src/api/client/passwords.ts";
+import { keyOfPassword, proposePassword } from "#api/client/passwords";
 
 test("a key is scrypt of the password, however the name and the accents are typed", async () => {
   const salt = "watercooler administrator 1\0did:key:office\0jose silva";

@@ -15,8 +15,8 @@ import { join } from "node:path";
 import test from "node:test";
 import { gzipSync } from "node:zlib";
 import { Header, type HeaderData } from "tar";
-import { backUp } from "../../../src/daemon/backup/back-up.ts";
-import { finishRestore } from "../../../src/daemon/backup/finish-restore.ts";
+import { backUp } from "#daemon/backup/back-up";
+import { finishRestore } from "#daemon/backup/finish-restore";
 import {
   backUpStopped,
   contents,

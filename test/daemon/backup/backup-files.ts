@@ -10,14 +10,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { silentLog } from "../../../src/base/log.ts";
-import type { Result } from "../../../src/base/result.ts";
-import { openArchive, readArchive } from "../../../src/daemon/backup/archive.ts";
-import { backUp } from "../../../src/daemon/backup/back-up.ts";
-import { type RestoreDocument, restore } from "../../../src/daemon/backup/restore.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
-import { SqliteStore } from "../../../src/mesh/store/sqlite.ts";
-import { loadOrCreateIdentity } from "../../../src/trust/keys/identity.ts";
+import { silentLog } from "#base/log";
+import type { Result } from "#base/result";
+import { openArchive, readArchive } from "#daemon/backup/archive";
+import { backUp } from "#daemon/backup/back-up";
+import { type RestoreDocument, restore } from "#daemon/backup/restore";
+import { openStore } from "#mesh/store/open";
+import { SqliteStore } from "#mesh/store/sqlite";
+import { loadOrCreateIdentity } from "#trust/keys/identity";
 
 /** Creates a temporary folder, and deletes it when the test ends. */
 export function tempFolder(context: TestContext): string {

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { silentLog } from "../../../src/base/log.ts";
-import { ok } from "../../../src/base/result.ts";
-import { backUp } from "../../../src/daemon/backup/back-up.ts";
-import { COPIES_KEPT_MS, DatabaseCopies } from "../../../src/daemon/backup/database-copies.ts";
-import type { BackupContext } from "../../../src/daemon/backup/feature.ts";
-import type { Copyable } from "../../../src/mesh/store/port.ts";
+import { silentLog } from "#base/log";
+import { ok } from "#base/result";
+import { backUp } from "#daemon/backup/back-up";
+import { COPIES_KEPT_MS, DatabaseCopies } from "#daemon/backup/database-copies";
+import type { BackupContext } from "#daemon/backup/feature";
+import type { Copyable } from "#mesh/store/port";
 import { markIn, openSqlite, order, stoppedNode, tempFolder } from "./backup-files.ts";
 
 const REQUEST = { id: "0123456789abcdef", history: "with" } as const;

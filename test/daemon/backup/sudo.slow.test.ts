@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { silentLog } from "../../../src/base/log.ts";
-import type { Config } from "../../../src/config/config.ts";
-import { backUp } from "../../../src/daemon/backup/back-up.ts";
-import { joinOffice } from "../../../src/daemon/join.ts";
-import type { EnterPorts } from "../../../src/trust/joining/enter-office.ts";
+import { silentLog } from "#base/log";
+import type { Config } from "#config/config";
+import { backUp } from "#daemon/backup/back-up";
+import { joinOffice } from "#daemon/join";
+import type { EnterPorts } from "#trust/joining/enter-office";
 import {
   backUpStopped,
   contents,

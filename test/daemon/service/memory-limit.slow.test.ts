@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import type { AlertDocument } from "#office/alerts/schemas";
 import { sentencesOf } from "../../support/problems.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname, join } from "node:path";
 import test from "node:test";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
+import type { AlertDocument } from "#office/alerts/schemas";
 import { fetchAsRoot } from "../../support/administrator.ts";
 import { folder, PROGRAM, writeConfig } from "../../support/cli-harness.ts";
 import { freePorts } from "../../support/node-process.ts";

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
-import { silentLog } from "../../../src/base/log.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { localEndpoint, selfCheck } from "../../../src/daemon/service/self-check.ts";
-import { ServiceNotifier, Watchdog } from "../../../src/daemon/service/service-notifier.ts";
+import { silentLog } from "#base/log";
+import { SECOND_MS } from "#base/time/time";
+import { localEndpoint, selfCheck } from "#daemon/service/self-check";
+import { ServiceNotifier, Watchdog } from "#daemon/service/service-notifier";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 const PERIOD_MS = 60 * SECOND_MS;

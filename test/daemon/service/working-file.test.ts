@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { workingParts } from "../../../src/daemon/service/working-file.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { workingParts } from "#daemon/service/working-file";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const SENSORS = `sensors:

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { newRoomChanges } from "../../../src/office/rooms/changes.ts";
+import { SECOND_MS } from "#base/time/time";
+import { newRoomChanges } from "#office/rooms/changes";
 import { AS_ADMINISTRATOR, serve } from "../../support/api-harness.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { launch, skip } from "../chromium.ts";

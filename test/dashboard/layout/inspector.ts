@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page, Request } from "playwright-core";
-import { english } from "../../../src/dashboard/texts/english.ts";
-import { portuguese } from "../../../src/dashboard/texts/portuguese.ts";
+import { english } from "#dashboard/texts/english";
+import { portuguese } from "#dashboard/texts/portuguese";
 import { until } from "../../support/until.ts";
 import { AXE, repository } from "../chromium.ts";
 

@@ -1,11 +1,11 @@
 // The office whose pages the layout test visits: the real features, in a good or a bad state.
 import type { TestContext } from "node:test";
 import type { Page } from "playwright-core";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { placeChange, roomChange, targetChange } from "../../../src/office/rooms/changes.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { historyFeature } from "#office/history/feature";
+import { labelChange } from "#office/network/changes";
+import { phoneChange } from "#office/people/changes";
+import { placeChange, roomChange, targetChange } from "#office/rooms/changes";
 import { simSigner } from "../../simulator/trust.ts";
 import { serve } from "../../support/api-harness.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";

@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import type { Feature, FeatureContext } from "../../../src/feature/feature.ts";
-import { roomParameter } from "../../../src/feature/fields.ts";
-import { liveList } from "../../../src/feature/live-list.ts";
-import { operation } from "../../../src/feature/operation.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
-import { knownRoom } from "../../../src/office/rooms/room-of-request.ts";
+import type { Feature, FeatureContext } from "#feature/feature";
+import { roomParameter } from "#feature/fields";
+import { liveList } from "#feature/live-list";
+import { operation } from "#feature/operation";
+import { roomsFeature } from "#office/rooms/feature";
+import { knownRoom } from "#office/rooms/room-of-request";
 import { noteBody, noteSchema } from "./schemas.ts";
 import { noteTable } from "./tables.ts";
 

@@ -1,6 +1,6 @@
-import { nameKey } from "../../../src/mesh/tables/keys.ts";
-import { register } from "../../../src/mesh/tables/register.ts";
-import { decidesOnRoomUsers, roomUser } from "../../../src/office/rooms/tables.ts";
+import { nameKey } from "#mesh/tables/keys";
+import { register } from "#mesh/tables/register";
+import { decidesOnRoomUsers, roomUser } from "#office/rooms/tables";
 import { noteText } from "./schemas.ts";
 
 /** The note of each room. Administrators and the links for that room may write it. */

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { BusMessage } from "@homebridge/dbus-native";
-import { BluezRadio } from "../../../firmware-bridge/src/bluetooth/bluez.ts";
+import { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { MemoryFiles } from "../../support/stand-ins/sysfs.ts";
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
-import { bluetoothDriver } from "../../../firmware-bridge/src/bluetooth/driver.ts";
-import { scannerOf } from "../../../firmware-bridge/src/bluetooth/scanner.ts";
-import type { PlatformDeps } from "../../../firmware-bridge/src/sensors/platform.ts";
-import { SteadySignal } from "../../../firmware-bridge/src/wireless/steady-signal.ts";
-import { problemSentence } from "../../../src/base/problems/sentence.ts";
-import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { problemSentence } from "#base/problems/sentence";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
+import { bluetoothDriver } from "#firmware-bridge/bluetooth/driver";
+import { scannerOf } from "#firmware-bridge/bluetooth/scanner";
+import type { PlatformDeps } from "#firmware-bridge/sensors/platform";
+import { SteadySignal } from "#firmware-bridge/wireless/steady-signal";
 import { Scheduler } from "../../simulator/scheduler.ts";
 import {
   addressOf,

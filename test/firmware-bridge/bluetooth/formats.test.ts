@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
-import {
-  decodeAdvertisement,
-  PATTERNS,
-} from "../../../firmware-bridge/src/bluetooth/formats/all.ts";
+import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
+import { decodeAdvertisement, PATTERNS } from "#firmware-bridge/bluetooth/formats/all";
 import {
   advertisement,
   encryptBthome,

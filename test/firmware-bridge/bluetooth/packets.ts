@@ -1,9 +1,9 @@
 // Builds advertisements from the specifications, for the tests and for scripts/decoders.
 import { createCipheriv } from "node:crypto";
-import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
-import { decodeAdvertisement } from "../../../firmware-bridge/src/bluetooth/formats/all.ts";
-import { type Random, randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { isName } from "../../../src/base/readings/reading.ts";
+import { type Random, randomInt, SeededRandom } from "#base/random";
+import { isName } from "#base/readings/reading";
+import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
+import { decodeAdvertisement } from "#firmware-bridge/bluetooth/formats/all";
 import { changeBytes } from "../../system/fuzz/mutate-bytes.ts";
 
 const ADDRESS = "a4:c1:38:f0:0d:12";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { mqttClimate } from "../../../firmware-bridge/src/mqtt/climate.ts";
-import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
-import { offersOf } from "../../../firmware-bridge/src/mqtt/offers.ts";
-import type { Found } from "../../../src/office/devices/finds.ts";
+import { mqttClimate } from "#firmware-bridge/mqtt/climate";
+import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
+import { offersOf } from "#firmware-bridge/mqtt/offers";
+import type { Found } from "#office/devices/finds";
 import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { MqttDiscovery } from "../../../firmware-bridge/src/mqtt/discovery.ts";
-import { parseDiscovery } from "../../../firmware-bridge/src/mqtt/discovery-message.ts";
-import { offersOf } from "../../../firmware-bridge/src/mqtt/offers.ts";
-import { MqttSensor } from "../../../firmware-bridge/src/mqtt/sensor.ts";
-import { MqttSwitch } from "../../../firmware-bridge/src/mqtt/switch.ts";
-import { problemSentence } from "../../../src/base/problems/sentence.ts";
-import { HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Found } from "../../../src/office/devices/finds.ts";
+import { problemSentence } from "#base/problems/sentence";
+import { HOUR_MS, SECOND_MS } from "#base/time/time";
+import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
+import { parseDiscovery } from "#firmware-bridge/mqtt/discovery-message";
+import { offersOf } from "#firmware-bridge/mqtt/offers";
+import { MqttSensor } from "#firmware-bridge/mqtt/sensor";
+import { MqttSwitch } from "#firmware-bridge/mqtt/switch";
+import type { Found } from "#office/devices/finds";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 import {
   announceZigbee,

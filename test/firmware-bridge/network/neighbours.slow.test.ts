@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import test from "node:test";
-import { createIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
+import { createIpNeigh } from "#firmware-bridge/network/ip-neigh";
 import { until } from "../../support/until.ts";
 
 const HERE = `wcb${process.pid}a`;

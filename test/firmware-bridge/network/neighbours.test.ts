@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { parseIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
-import { ownAddresses } from "../../../firmware-bridge/src/network/linux.ts";
-import { deviceIp } from "../../../firmware-bridge/src/network/neighbour.ts";
-import { parseMac } from "../../../src/base/mac.ts";
-import { ownSubnets } from "../../../src/office/network/search/own-subnets.ts";
+import { parseMac } from "#base/mac";
+import { parseIpNeigh } from "#firmware-bridge/network/ip-neigh";
+import { ownAddresses } from "#firmware-bridge/network/linux";
+import { deviceIp } from "#firmware-bridge/network/neighbour";
+import { ownSubnets } from "#office/network/search/own-subnets";
 
 const MAC = "ee:33:5e:e4:82:1f";
 

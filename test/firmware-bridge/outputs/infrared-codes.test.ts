@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isSameButton } from "../../../firmware-bridge/src/outputs/infrared-codes.ts";
+import { isSameButton } from "#firmware-bridge/outputs/infrared-codes";
 
 const POWER = "+9000 -4500 +560 -1690 +560";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { stateInReport } from "../../../firmware-bridge/src/outputs/mqtt-report.ts";
+import { stateInReport } from "#firmware-bridge/outputs/mqtt-report";
 
 test("a device's own commands confirm it, and no other state counts as on or off", () => {
   const words = { on: "cool", off: "idle" };

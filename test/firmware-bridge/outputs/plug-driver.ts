@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import type { OutputDeps } from "../../../firmware-bridge/src/outputs/driver.ts";
-import type { PlugConfig } from "../../../firmware-bridge/src/outputs/plug.ts";
-import { ShellyOutput } from "../../../firmware-bridge/src/outputs/shelly.ts";
-import { TasmotaOutput } from "../../../firmware-bridge/src/outputs/tasmota.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { systemTimers } from "../../../src/base/time/timers.ts";
+import { silentLog } from "#base/log";
+import { SeededRandom } from "#base/random";
+import { systemTimers } from "#base/time/timers";
+import type { OutputDeps } from "#firmware-bridge/outputs/driver";
+import type { PlugConfig } from "#firmware-bridge/outputs/plug";
+import { ShellyOutput } from "#firmware-bridge/outputs/shelly";
+import { TasmotaOutput } from "#firmware-bridge/outputs/tasmota";
 import { ManualClock } from "../../support/manual-time.ts";
 import type { PlugModel } from "../../support/stand-ins/plugs.ts";
 

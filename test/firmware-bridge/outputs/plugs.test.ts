@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { PlugConfig } from "../../../firmware-bridge/src/outputs/plug.ts";
-import { TasmotaOutput } from "../../../firmware-bridge/src/outputs/tasmota.ts";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { fault } from "#base/problems/fault";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { PlugConfig } from "#firmware-bridge/outputs/plug";
+import { TasmotaOutput } from "#firmware-bridge/outputs/tasmota";
 import { ManualClock } from "../../support/manual-time.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";

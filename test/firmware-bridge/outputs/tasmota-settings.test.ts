@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS } from "#base/time/time";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { driverFor } from "./plug-driver.ts";

@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
-import {
-  type PolledDriver,
-  PolledSensor,
-} from "../../../firmware-bridge/src/sensors/polled-sensor.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
+import { silentLog } from "#base/log";
+import { SeededRandom } from "#base/random";
+import type { Reading } from "#base/readings/reading";
+import { type PolledDriver, PolledSensor } from "#firmware-bridge/sensors/polled-sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 /** Turns of the event loop before a test counts as stuck. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { pickAmbient, pickChannels } from "../../../firmware-bridge/src/wireless/channels.ts";
+import { pickAmbient, pickChannels } from "#firmware-bridge/wireless/channels";
 
 const named = (kind: string, names: string) => names.split(" ").map((name) => ({ kind, name }));
 

@@ -5,10 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { fileURLToPath } from "node:url";
-import {
-  JsonLines,
-  readSerialLine,
-} from "../../../firmware-bridge/src/buses/serial/serial-line.ts";
+import { JsonLines, readSerialLine } from "#firmware-bridge/buses/serial/serial-line";
 
 const ROOT = fileURLToPath(new URL("../../../../../", import.meta.url));
 const SKETCH = join(ROOT, "firmware-bridge/firmware/arduino/watercooler_box/watercooler_box.ino");

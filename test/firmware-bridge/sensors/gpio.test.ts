@@ -6,20 +6,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import fc from "fast-check";
-import { openGpiodLine } from "../../../firmware-bridge/src/buses/gpio/gpiod.ts";
-import { releaseInSysfs, sysfsNumber } from "../../../firmware-bridge/src/buses/gpio/onoff.ts";
-import { lineError } from "../../../firmware-bridge/src/buses/gpio/port.ts";
+import { silentLog } from "#base/log";
+import { diagnosis } from "#base/problems/fault-error";
+import { SeededRandom } from "#base/random";
+import type { PassageDirection, Passage as Passed } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import { openGpiodLine } from "#firmware-bridge/buses/gpio/gpiod";
+import { releaseInSysfs, sysfsNumber } from "#firmware-bridge/buses/gpio/onoff";
+import { lineError } from "#firmware-bridge/buses/gpio/port";
 import {
   type Beam,
   DoorCounterDriver,
   Doorway,
-} from "../../../firmware-bridge/src/sensors/drivers/door-counter.ts";
-import { GpioDriver } from "../../../firmware-bridge/src/sensors/drivers/gpio.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { diagnosis } from "../../../src/base/problems/fault-error.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { PassageDirection, Passage as Passed } from "../../../src/base/readings/passage.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
+} from "#firmware-bridge/sensors/drivers/door-counter";
+import { GpioDriver } from "#firmware-bridge/sensors/drivers/gpio";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
 import { until } from "../../support/until.ts";
 import { Rig } from "./bridge-hardware-rig.ts";

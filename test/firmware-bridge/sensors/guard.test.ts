@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { FilteredSensor } from "../../../firmware-bridge/src/sensors/filtered-sensor.ts";
-import type { FilterSpec } from "../../../firmware-bridge/src/sensors/filters/filter-spec.ts";
-import type { Sensor } from "../../../firmware-bridge/src/sensors/sensor.ts";
-import type { Log } from "../../../src/base/log.ts";
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
+import type { Log } from "#base/log";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Kind } from "#base/readings/kind";
+import type { Reading } from "#base/readings/reading";
+import { HOUR_MS } from "#base/time/time";
+import { FilteredSensor } from "#firmware-bridge/sensors/filtered-sensor";
+import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
+import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 /** A sensor with filters whose driver gives the test's values. */

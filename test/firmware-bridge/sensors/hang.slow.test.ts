@@ -5,10 +5,10 @@ import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { BlockingBudget } from "../../../firmware-bridge/src/buses/blocking-budget.ts";
-import { LinuxFiles } from "../../../firmware-bridge/src/buses/sysfs/linux.ts";
-import { withDeadline } from "../../../src/base/time/deadline.ts";
-import { systemTimers } from "../../../src/base/time/timers.ts";
+import { withDeadline } from "#base/time/deadline";
+import { systemTimers } from "#base/time/timers";
+import { BlockingBudget } from "#firmware-bridge/buses/blocking-budget";
+import { LinuxFiles } from "#firmware-bridge/buses/sysfs/linux";
 import { underLoad } from "../../support/until.ts";
 
 /** Opening a pipe without a writer blocks a thread, as a hanging driver does. */

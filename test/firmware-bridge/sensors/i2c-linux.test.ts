@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { PromisifiedBus } from "i2c-bus";
-import { LinuxI2cBus } from "../../../firmware-bridge/src/buses/i2c/linux.ts";
-import { I2cError, i2cError } from "../../../firmware-bridge/src/buses/i2c/port.ts";
+import { LinuxI2cBus } from "#firmware-bridge/buses/i2c/linux";
+import { I2cError, i2cError } from "#firmware-bridge/buses/i2c/port";
 
 /** Records the calls to the package, and answers with 1, 2, 3, ... */
 function fakePackage() {

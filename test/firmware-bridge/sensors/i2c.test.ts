@@ -1,18 +1,15 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import {
-  BLOCKING_COUNT_MAX,
-  BlockingBudget,
-} from "../../../firmware-bridge/src/buses/blocking-budget.ts";
-import { crc8, wordsOf, wordWithCrc } from "../../../firmware-bridge/src/buses/i2c/driver.ts";
-import { i2cError } from "../../../firmware-bridge/src/buses/i2c/port.ts";
-import { I2cQueue, OPERATION_MS_MAX } from "../../../firmware-bridge/src/buses/i2c/queue.ts";
-import { Ads1115Driver } from "../../../firmware-bridge/src/sensors/drivers/ads1115.ts";
-import { Bh1750Driver } from "../../../firmware-bridge/src/sensors/drivers/bh1750.ts";
-import { Bme280Driver } from "../../../firmware-bridge/src/sensors/drivers/bme280.ts";
-import { Scd4xDriver } from "../../../firmware-bridge/src/sensors/drivers/scd4x.ts";
-import { Sht3xDriver } from "../../../firmware-bridge/src/sensors/drivers/sht3x.ts";
+import { BLOCKING_COUNT_MAX, BlockingBudget } from "#firmware-bridge/buses/blocking-budget";
+import { crc8, wordsOf, wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
+import { i2cError } from "#firmware-bridge/buses/i2c/port";
+import { I2cQueue, OPERATION_MS_MAX } from "#firmware-bridge/buses/i2c/queue";
+import { Ads1115Driver } from "#firmware-bridge/sensors/drivers/ads1115";
+import { Bh1750Driver } from "#firmware-bridge/sensors/drivers/bh1750";
+import { Bme280Driver } from "#firmware-bridge/sensors/drivers/bme280";
+import { Scd4xDriver } from "#firmware-bridge/sensors/drivers/scd4x";
+import { Sht3xDriver } from "#firmware-bridge/sensors/drivers/sht3x";
 import { sentenceOfHealth } from "../../support/problems.ts";
 import type { MemoryChip } from "../../support/stand-ins/i2c.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/stand-ins/i2c.ts";

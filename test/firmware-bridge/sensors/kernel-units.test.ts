@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { kernelDevices } from "../../../firmware-bridge/src/buses/sysfs/devices.ts";
-import { IioDriver } from "../../../firmware-bridge/src/sensors/drivers/iio.ts";
+import { kernelDevices } from "#firmware-bridge/buses/sysfs/devices";
+import { IioDriver } from "#firmware-bridge/sensors/drivers/iio";
 import { MemoryFiles } from "../../support/stand-ins/sysfs.ts";
 
 /** The room in which all these chips are. */

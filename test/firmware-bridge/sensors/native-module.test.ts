@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { nativeModule } from "../../../firmware-bridge/src/buses/native-module.ts";
+import { nativeModule } from "#firmware-bridge/buses/native-module";
 
 test("a wired sensor on a computer without a compiler says what to install", async () => {
   const notCompiled = new Error("Could not locate the bindings file. Tried:\n build/i2c.node");

@@ -1,18 +1,15 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { humidityAt } from "../../../firmware-bridge/src/sensors/filters/dew-point.ts";
-import type { FilterSpec } from "../../../firmware-bridge/src/sensors/filters/filter-spec.ts";
-import { calibrateLinear } from "../../../firmware-bridge/src/sensors/filters/filter-stages.ts";
-import {
-  calibrated,
-  createFilterChain,
-} from "../../../firmware-bridge/src/sensors/filters/filters.ts";
+import { humidityAt } from "#firmware-bridge/sensors/filters/dew-point";
+import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
+import { calibrateLinear } from "#firmware-bridge/sensors/filters/filter-stages";
+import { calibrated, createFilterChain } from "#firmware-bridge/sensors/filters/filters";
 import {
   createSpikeGate,
   createStuckDetector,
   STUCK_MS,
-} from "../../../firmware-bridge/src/sensors/filters/plausibility.ts";
+} from "#firmware-bridge/sensors/filters/plausibility";
 
 const temperature = fc.double({ min: -10, max: 50, noNaN: true });
 const humidity = fc.double({ min: 1, max: 99, noNaN: true });

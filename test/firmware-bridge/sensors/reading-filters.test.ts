@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import type { FilterSpec } from "../../../firmware-bridge/src/sensors/filters/filter-spec.ts";
-import { longestPauseMs } from "../../../firmware-bridge/src/sensors/filters/filter-spec.ts";
-import { createFilterChain } from "../../../firmware-bridge/src/sensors/filters/filters.ts";
+import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
+import { longestPauseMs } from "#firmware-bridge/sensors/filters/filter-spec";
+import { createFilterChain } from "#firmware-bridge/sensors/filters/filters";
 
 /** The output of a chain for values a second apart. */
 function outputs(specs: readonly FilterSpec[], values: readonly number[]): (number | undefined)[] {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Hardware } from "../../../firmware-bridge/src/buses/hardware.ts";
-import { wordWithCrc } from "../../../firmware-bridge/src/buses/i2c/driver.ts";
-import { I2cError, i2cError } from "../../../firmware-bridge/src/buses/i2c/port.ts";
-import { scanSensors } from "../../../firmware-bridge/src/sensors/scan/scan.ts";
+import type { Hardware } from "#firmware-bridge/buses/hardware";
+import { wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
+import { I2cError, i2cError } from "#firmware-bridge/buses/i2c/port";
+import { scanSensors } from "#firmware-bridge/sensors/scan/scan";
 import { sensorConfig } from "../../support/devices.ts";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/stand-ins/i2c.ts";

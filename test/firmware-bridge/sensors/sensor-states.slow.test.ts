@@ -1,23 +1,20 @@
 import assert from "node:assert/strict";
 import { stat } from "node:fs/promises";
 import test from "node:test";
-import { deniedAdvice } from "../../../firmware-bridge/src/buses/access-denied.ts";
-import { BlockingBudget } from "../../../firmware-bridge/src/buses/blocking-budget.ts";
-import { I2cQueue } from "../../../firmware-bridge/src/buses/i2c/queue.ts";
-import {
-  type PolledDriver,
-  PolledSensor,
-} from "../../../firmware-bridge/src/sensors/polled-sensor.ts";
-import type { Sensor } from "../../../firmware-bridge/src/sensors/sensor.ts";
-import { createSensor } from "../../../firmware-bridge/src/sensors/sensors.ts";
-import { LimitedLog } from "../../../src/base/limited-log.ts";
-import type { Log } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { convertUnit } from "../../../src/base/readings/convert-unit.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { pause, withDeadline } from "../../../src/base/time/deadline.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import { systemTimers } from "../../../src/base/time/timers.ts";
+import { LimitedLog } from "#base/limited-log";
+import type { Log } from "#base/log";
+import { SeededRandom } from "#base/random";
+import { convertUnit } from "#base/readings/convert-unit";
+import type { Reading } from "#base/readings/reading";
+import { pause, withDeadline } from "#base/time/deadline";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { systemTimers } from "#base/time/timers";
+import { deniedAdvice } from "#firmware-bridge/buses/access-denied";
+import { BlockingBudget } from "#firmware-bridge/buses/blocking-budget";
+import { I2cQueue } from "#firmware-bridge/buses/i2c/queue";
+import { type PolledDriver, PolledSensor } from "#firmware-bridge/sensors/polled-sensor";
+import type { Sensor } from "#firmware-bridge/sensors/sensor";
+import { createSensor } from "#firmware-bridge/sensors/sensors";
 import { sentenceOfHealth } from "../../support/problems.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 import { MemoryI2cBus } from "../../support/stand-ins/i2c.ts";

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
+import { utf8 } from "#base/bytes/bytes";
+import { diagnosis } from "#base/problems/fault-error";
+import { SeededRandom } from "#base/random";
+import type { Passage } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
 import {
   JsonLines,
   LINE_BYTES_MAX,
   readSerialLine,
-} from "../../../firmware-bridge/src/buses/serial/serial-line.ts";
-import { openingError } from "../../../firmware-bridge/src/buses/serial/serial-port.ts";
-import { SerialDriver } from "../../../firmware-bridge/src/sensors/serial.ts";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { diagnosis } from "../../../src/base/problems/fault-error.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { Passage } from "../../../src/base/readings/passage.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
+} from "#firmware-bridge/buses/serial/serial-line";
+import { openingError } from "#firmware-bridge/buses/serial/serial-port";
+import { SerialDriver } from "#firmware-bridge/sensors/serial";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { SimulatedDriver } from "../../../firmware-bridge/src/sensors/simulated.ts";
-import type { SimulatedKind } from "../../../firmware-bridge/src/sensors/simulated-office.ts";
-import { SIMULATED_KINDS } from "../../../firmware-bridge/src/sensors/simulated-office.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { isPlausible } from "../../../src/base/readings/kind.ts";
-import type { Reading } from "../../../src/base/readings/reading.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { SeededRandom } from "#base/random";
+import type { Kind } from "#base/readings/kind";
+import { isPlausible } from "#base/readings/kind";
+import type { Reading } from "#base/readings/reading";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { SimulatedDriver } from "#firmware-bridge/sensors/simulated";
+import type { SimulatedKind } from "#firmware-bridge/sensors/simulated-office";
+import { SIMULATED_KINDS } from "#firmware-bridge/sensors/simulated-office";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 function live(seed: number, startMs: number, spanMs: number, updateIntervalMs: number): Reading[] {

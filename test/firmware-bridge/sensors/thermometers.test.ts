@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import {
-  crc8,
-  type I2cDriverClass,
-  wordWithCrc,
-} from "../../../firmware-bridge/src/buses/i2c/driver.ts";
-import { Aht20Driver } from "../../../firmware-bridge/src/sensors/drivers/aht20.ts";
-import { Sht4xDriver } from "../../../firmware-bridge/src/sensors/drivers/sht4x.ts";
+import { crc8, type I2cDriverClass, wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
+import { Aht20Driver } from "#firmware-bridge/sensors/drivers/aht20";
+import { Sht4xDriver } from "#firmware-bridge/sensors/drivers/sht4x";
 import { MemoryI2cBus } from "../../support/stand-ins/i2c.ts";
 import { Rig } from "./bridge-hardware-rig.ts";
 

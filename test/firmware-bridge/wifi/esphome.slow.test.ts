@@ -3,15 +3,15 @@
 import assert from "node:assert/strict";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
-import type { Measurement } from "../../../firmware-bridge/src/sensors/polled-sensor.ts";
+import { HOUR_MS } from "#base/time/time";
+import { systemTimers as timers } from "#base/time/timers";
+import type { Measurement } from "#firmware-bridge/sensors/polled-sensor";
 import {
   esphomeClimate,
   esphomeSensor,
   esphomeSwitch,
   probeEsphome,
-} from "../../../firmware-bridge/src/wifi/esphome.ts";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
-import { systemTimers as timers } from "../../../src/base/time/timers.ts";
+} from "#firmware-bridge/wifi/esphome";
 import { ManualClock } from "../../support/manual-time.ts";
 import { until } from "../../support/until.ts";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setImmediate as settle } from "node:timers/promises";
-import { airGradient } from "../../../firmware-bridge/src/wifi/airgradient.ts";
-import { probeShelly, shellySensor } from "../../../firmware-bridge/src/wifi/shelly-sensor.ts";
-import type { WirelessDriver } from "../../../firmware-bridge/src/wireless/wireless-sensor.ts";
-import { problemSentence } from "../../../src/base/problems/sentence.ts";
+import { problemSentence } from "#base/problems/sentence";
+import { airGradient } from "#firmware-bridge/wifi/airgradient";
+import { probeShelly, shellySensor } from "#firmware-bridge/wifi/shelly-sensor";
+import type { WirelessDriver } from "#firmware-bridge/wireless/wireless-sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { type Address, type NodeId, nodeIdOfKey } from "../../../src/base/id.ts";
+import { type Address, type NodeId, nodeIdOfKey } from "#base/id";
 import {
   CANDIDATE_MS,
   CANDIDATES_MAX,
@@ -11,8 +11,8 @@ import {
   RETRY_MS_LAST,
   UNCONFIRMED_MAX,
   UNCONFIRMED_MS,
-} from "../../../src/mesh/discovery/dial-budget.ts";
-import { ADDRESSES_MAX } from "../../../src/mesh/protocol/overlay/parameters.ts";
+} from "#mesh/discovery/dial-budget";
+import { ADDRESSES_MAX } from "#mesh/protocol/overlay/parameters";
 
 function idOf(number: number): NodeId {
   const key = new Uint8Array(32);

@@ -1,17 +1,17 @@
 import { type Answer, decode, encode } from "dns-packet";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { CachedInstance } from "../../../src/mesh/discovery/discovery-cache.ts";
-import type { InterfaceAddress } from "../../../src/mesh/discovery/interfaces.ts";
-import { Querier } from "../../../src/mesh/discovery/querier.ts";
-import { instanceOf, recordsOf, SERVICE_TYPE } from "../../../src/mesh/discovery/records.ts";
-import { Responder } from "../../../src/mesh/discovery/responder.ts";
+import { nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import type { CachedInstance } from "#mesh/discovery/discovery-cache";
+import type { InterfaceAddress } from "#mesh/discovery/interfaces";
+import { Querier } from "#mesh/discovery/querier";
+import { instanceOf, recordsOf, SERVICE_TYPE } from "#mesh/discovery/records";
+import { Responder } from "#mesh/discovery/responder";
 import {
   type IncomingPacket,
   type OneShotSource,
   type OutgoingPacket,
   PacketBudget,
-} from "../../../src/mesh/discovery/socket.ts";
+} from "#mesh/discovery/socket";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 export const TAG = "00112233aabbccdd";

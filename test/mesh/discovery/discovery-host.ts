@@ -1,10 +1,10 @@
 import { generateKeyPairSync, randomInt } from "node:crypto";
 import { createInterface } from "node:readline";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import type { Log } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { Clock } from "../../../src/base/time/time.ts";
-import { type DiscoveryMode, DiscoverySources } from "../../../src/mesh/discovery/sources.ts";
+import { nodeIdOfKey } from "#base/id";
+import type { Log } from "#base/log";
+import { SeededRandom } from "#base/random";
+import type { Clock } from "#base/time/time";
+import { type DiscoveryMode, DiscoverySources } from "#mesh/discovery/sources";
 
 /**
  * Runs the discovery of one or more nodes, in a process for a network namespace. Prints events as

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import type { DiscoveryState, Hint } from "../../../src/mesh/discovery/discovery-port.ts";
+import type { DiscoveryState, Hint } from "#mesh/discovery/discovery-port";
 import { underLoad } from "../../support/until.ts";
 
 const HOST_SCRIPT = fileURLToPath(new URL("./discovery-host.js", import.meta.url));

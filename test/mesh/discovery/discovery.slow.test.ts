@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import test from "node:test";
-import type { NodeId } from "../../../src/base/id.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { Hint } from "../../../src/mesh/discovery/discovery-port.ts";
-import { fingerprintOf } from "../../../src/mesh/discovery/records.ts";
+import type { NodeId } from "#base/id";
+import { MINUTE_MS } from "#base/time/time";
+import type { Hint } from "#mesh/discovery/discovery-port";
+import { fingerprintOf } from "#mesh/discovery/records";
 import { type HostProcess, ip, Lan, LIMIT_MS, until, whyNot } from "./discovery-lan.ts";
 
 const skip = whyNot();

@@ -2,22 +2,18 @@ import assert from "node:assert/strict";
 import type { networkInterfaces } from "node:os";
 import test from "node:test";
 import fc from "fast-check";
-import { type Address, type NodeId, nodeIdOfKey } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { ConfiguredPeers } from "../../../src/mesh/discovery/configured.ts";
-import { DiscoveryCache, NODES_MAX } from "../../../src/mesh/discovery/discovery-cache.ts";
-import type { Hint } from "../../../src/mesh/discovery/discovery-port.ts";
-import { isFromSegment, isWithin, scanSegments } from "../../../src/mesh/discovery/interfaces.ts";
-import { nodeIdOfPeer } from "../../../src/mesh/discovery/libp2p.ts";
-import { instanceOf, TTL_S } from "../../../src/mesh/discovery/records.ts";
-import {
-  PACKETS_BURST,
-  PACKETS_PER_SECOND,
-  PacketBudget,
-} from "../../../src/mesh/discovery/socket.ts";
-import { DiscoverySources } from "../../../src/mesh/discovery/sources.ts";
-import { ADDRESSES_MAX } from "../../../src/mesh/protocol/overlay/parameters.ts";
+import { type Address, type NodeId, nodeIdOfKey } from "#base/id";
+import { silentLog } from "#base/log";
+import { SeededRandom } from "#base/random";
+import { ConfiguredPeers } from "#mesh/discovery/configured";
+import { DiscoveryCache, NODES_MAX } from "#mesh/discovery/discovery-cache";
+import type { Hint } from "#mesh/discovery/discovery-port";
+import { isFromSegment, isWithin, scanSegments } from "#mesh/discovery/interfaces";
+import { nodeIdOfPeer } from "#mesh/discovery/libp2p";
+import { instanceOf, TTL_S } from "#mesh/discovery/records";
+import { PACKETS_BURST, PACKETS_PER_SECOND, PacketBudget } from "#mesh/discovery/socket";
+import { DiscoverySources } from "#mesh/discovery/sources";
+import { ADDRESSES_MAX } from "#mesh/protocol/overlay/parameters";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 type Interfaces = ReturnType<typeof networkInterfaces>;

@@ -12,8 +12,8 @@ import {
   SERVICE_TYPE,
   serversIn,
   TTL_S,
-} from "../../../src/mesh/discovery/records.ts";
-import type { IncomingPacket } from "../../../src/mesh/discovery/socket.ts";
+} from "#mesh/discovery/records";
+import type { IncomingPacket } from "#mesh/discovery/socket";
 import {
   ANNOUNCEMENT,
   createParts,

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { type Answer, decode, encode } from "dns-packet";
-import { makeHarmless } from "../../../src/mesh/discovery/packet-check.ts";
-import { recordsOf } from "../../../src/mesh/discovery/records.ts";
+import { makeHarmless } from "#mesh/discovery/packet-check";
+import { recordsOf } from "#mesh/discovery/records";
 import { ANNOUNCEMENT, V4, V6 } from "./discovery-bench.ts";
 
 const answer = (answers: readonly Answer[]) => encode({ type: "response", answers: [...answers] });

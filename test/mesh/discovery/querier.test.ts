@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { type Answer, encode } from "dns-packet";
-import { KNOWN_PER_PACKET } from "../../../src/mesh/discovery/querier.ts";
-import { instanceOf, knownAnswer, TTL_S } from "../../../src/mesh/discovery/records.ts";
+import { KNOWN_PER_PACKET } from "#mesh/discovery/querier";
+import { instanceOf, knownAnswer, TTL_S } from "#mesh/discovery/records";
 import { createParts, ID, idOf, question } from "./discovery-bench.ts";
 
 test("a querier queries soon, then after 1, 2, 4 to 46 s, and can start over", () => {

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import test from "node:test";
 import createMdns from "multicast-dns";
-import type { InterfaceAddress } from "../../../src/mesh/discovery/interfaces.ts";
-import { checkPackets } from "../../../src/mesh/discovery/packet-check.ts";
-import { MdnsSocket } from "../../../src/mesh/discovery/socket.ts";
+import type { InterfaceAddress } from "#mesh/discovery/interfaces";
+import { checkPackets } from "#mesh/discovery/packet-check";
+import { MdnsSocket } from "#mesh/discovery/socket";
 
 test("an address that is gone when its socket opens does not crash the node", async () => {
   const gone = { family: "IPv4", name: "wlan9", address: "203.0.113.77" } as InterfaceAddress;

@@ -1,19 +1,15 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { decode, encode } from "dns-packet";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { DiscoveryCache } from "../../../src/mesh/discovery/discovery-cache.ts";
-import type { InterfaceAddress } from "../../../src/mesh/discovery/interfaces.ts";
-import { Querier } from "../../../src/mesh/discovery/querier.ts";
-import { advertisedNodesIn, instanceOf, recordsOf } from "../../../src/mesh/discovery/records.ts";
-import { Responder } from "../../../src/mesh/discovery/responder.ts";
-import {
-  type IncomingPacket,
-  type OutgoingPacket,
-  PacketBudget,
-} from "../../../src/mesh/discovery/socket.ts";
+import { nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { DiscoveryCache } from "#mesh/discovery/discovery-cache";
+import type { InterfaceAddress } from "#mesh/discovery/interfaces";
+import { Querier } from "#mesh/discovery/querier";
+import { advertisedNodesIn, instanceOf, recordsOf } from "#mesh/discovery/records";
+import { Responder } from "#mesh/discovery/responder";
+import { type IncomingPacket, type OutgoingPacket, PacketBudget } from "#mesh/discovery/socket";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 const TAG = "00112233aabbccdd";

@@ -6,15 +6,11 @@ import { connect } from "node:tls";
 import { fileURLToPath } from "node:url";
 import { X509CertificateGenerator } from "@peculiar/x509";
 import WebSocket from "ws";
-import { type Address, splitAddress } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import type { LinkIdentity } from "../../../src/mesh/links/port.ts";
-import { WebSocketTransport } from "../../../src/mesh/links/websocket.ts";
-import {
-  generateKeyPem,
-  type Identity,
-  identityFromPem,
-} from "../../../src/trust/keys/identity.ts";
+import { type Address, splitAddress } from "#base/id";
+import { silentLog } from "#base/log";
+import type { LinkIdentity } from "#mesh/links/port";
+import { WebSocketTransport } from "#mesh/links/websocket";
+import { generateKeyPem, type Identity, identityFromPem } from "#trust/keys/identity";
 
 export const MINT = fileURLToPath(
   new URL("../../../src/trust/keys/mint-certificate.js", import.meta.url),

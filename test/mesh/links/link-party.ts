@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
-import type { Address, NodeId } from "../../../src/base/id.ts";
-import { err, ok } from "../../../src/base/result.ts";
-import type {
-  LinkEvent,
-  LinkFailure,
-  LinkIdentity,
-  LinkTransport,
-} from "../../../src/mesh/links/port.ts";
+import type { Address, NodeId } from "#base/id";
+import { err, ok } from "#base/result";
+import type { LinkEvent, LinkFailure, LinkIdentity, LinkTransport } from "#mesh/links/port";
 
 export const bytesOf = (text: string) => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString();

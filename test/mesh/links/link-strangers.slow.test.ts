@@ -4,14 +4,14 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
 import { connect as tlsConnect } from "node:tls";
 import { type WebSocket, WebSocketServer } from "ws";
-import { type Address, addressOf, splitAddress } from "../../../src/base/id.ts";
+import { type Address, addressOf, splitAddress } from "#base/id";
 import {
   FRAME_BYTES_MAX,
   HANDSHAKE_MS_MAX,
   HANDSHAKES_PER_ADDRESS_MAX,
   HELLO_BYTES_MAX,
   type LinkFailure,
-} from "../../../src/mesh/links/port.ts";
+} from "#mesh/links/port";
 import { until } from "../../support/until.ts";
 import {
   type Credentials,

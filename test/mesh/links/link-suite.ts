@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Address, NodeId } from "../../../src/base/id.ts";
+import type { Address, NodeId } from "#base/id";
 import {
   FRAME_BYTES_MAX,
   HELLO_BYTES_MAX,
@@ -8,7 +8,7 @@ import {
   type LinkFailure,
   type LinkIdentity,
   type LinkTransport,
-} from "../../../src/mesh/links/port.ts";
+} from "#mesh/links/port";
 import { until } from "../../support/until.ts";
 import { bytesOf, identityOf, Party } from "./link-party.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { addressOf, nodeIdOfKey, splitAddress } from "../../../src/base/id.ts";
-import { chooseLink, SIMULTANEOUS_MS_MAX } from "../../../src/mesh/links/link-table.ts";
+import { addressOf, nodeIdOfKey, splitAddress } from "#base/id";
+import { chooseLink, SIMULTANEOUS_MS_MAX } from "#mesh/links/link-table";
 import { MemoryNetwork } from "../../support/stand-ins/links.ts";
 import { until } from "../../support/until.ts";
 import { connectAs, makeCredentials, webSocketTransport } from "./link-certificates.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { AntiEntropy } from "../../../src/mesh/protocol/overlay/anti-entropy.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import { AntiEntropy } from "#mesh/protocol/overlay/anti-entropy";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import { Replica } from "#mesh/protocol/replica/replica";
 import { sha256 } from "../../simulator/maelstrom/node/names.ts";
 
 const SELF = nodeIdOfKey(sha256(utf8("self")));

@@ -1,18 +1,15 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import test from "node:test";
-import { toHex, utf8 } from "../../../src/base/bytes/bytes.ts";
-import type { NodeId } from "../../../src/base/id.ts";
-import { ALL_MEMBERS, SURPLUS_MEMBERS } from "../../../src/mesh/protocol/replica/capacity.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import {
-  encodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import { ORIGIN_WEIGHT_MAX, weightOf } from "../../../src/mesh/protocol/replica/origin-limits.ts";
-import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
-import { deltasFor, lacksFrom, vectorOf } from "../../../src/mesh/protocol/replica/sync.ts";
-import { ringSize } from "../../../src/office/access/log.ts";
+import { toHex, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { ALL_MEMBERS, SURPLUS_MEMBERS } from "#mesh/protocol/replica/capacity";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import { ORIGIN_WEIGHT_MAX, weightOf } from "#mesh/protocol/replica/origin-limits";
+import { Replica } from "#mesh/protocol/replica/replica";
+import { deltasFor, lacksFrom, vectorOf } from "#mesh/protocol/replica/sync";
+import { ringSize } from "#office/access/log";
 
 const LARGE = new Uint8Array(8_000);
 const SIGNATURE = new Uint8Array(64);

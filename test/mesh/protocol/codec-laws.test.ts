@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { ByteWriter } from "../../../src/base/bytes/byte-stream.ts";
-import { concatBytes } from "../../../src/base/bytes/bytes.ts";
-import * as tlv from "../../../src/base/bytes/tlv.ts";
-import { type Address, addressOf, nodeIdOfKey } from "../../../src/base/id.ts";
-import { createFrameCodec, WIRE_VERSION } from "../../../src/mesh/protocol/overlay/codec.ts";
+import { ByteWriter } from "#base/bytes/byte-stream";
+import { concatBytes } from "#base/bytes/bytes";
+import * as tlv from "#base/bytes/tlv";
+import { type Address, addressOf, nodeIdOfKey } from "#base/id";
+import { createFrameCodec, WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import type {
   EntryAnnouncement,
   Message,
   MessageType,
   Peer,
-} from "../../../src/mesh/protocol/overlay/messages.ts";
+} from "#mesh/protocol/overlay/messages";
 import {
   ADDRESSES_MAX,
   ANNOUNCEMENTS_MAX,
@@ -20,17 +20,12 @@ import {
   PEERS_MAX,
   ROWS_MAX,
   TTL_MAX,
-} from "../../../src/mesh/protocol/overlay/parameters.ts";
-import {
-  type Dot,
-  type Entry,
-  KEY_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from "../../../src/mesh/protocol/replica/entry.ts";
-import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
-import { ROW_DIGEST_BYTES, type VectorRow } from "../../../src/mesh/protocol/replica/sync.ts";
-import { encodeHello, judgeHello } from "../../../src/trust/members/hello.ts";
-import type { Mesh } from "../../../src/trust/members/membership.ts";
+} from "#mesh/protocol/overlay/parameters";
+import { type Dot, type Entry, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import { ROW_DIGEST_BYTES, type VectorRow } from "#mesh/protocol/replica/sync";
+import { encodeHello, judgeHello } from "#trust/members/hello";
+import type { Mesh } from "#trust/members/membership";
 
 const frames = createFrameCodec(new IdentityTable());
 const entries = createEntryCodec(new IdentityTable());

@@ -1,19 +1,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import type { NodeId } from "../../../src/base/id.ts";
-import type { Stamp } from "../../../src/base/time/hlc.ts";
-import { compareTexts, type Lattice } from "../../../src/mesh/protocol/crdt/lattice.ts";
+import type { NodeId } from "#base/id";
+import type { Stamp } from "#base/time/hlc";
+import { compareTexts, type Lattice } from "#mesh/protocol/crdt/lattice";
 import {
   addToCounter,
   counterValue,
   type PnCounter,
   pnCounter,
-} from "../../../src/mesh/protocol/crdt/pn-counter.ts";
-import {
-  compareVersioned,
-  type Versioned,
-} from "../../../src/mesh/protocol/crdt/versioned-register.ts";
+} from "#mesh/protocol/crdt/pn-counter";
+import { compareVersioned, type Versioned } from "#mesh/protocol/crdt/versioned-register";
 
 const ORIGINS = ["a", "b", "c"] as NodeId[];
 const origin = fc.constantFrom(...ORIGINS);

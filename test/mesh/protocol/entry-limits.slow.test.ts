@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { linkTable } from "../../../src/feature/writers.ts";
-import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
+import { linkTable } from "#feature/writers";
+import { SHARES } from "#mesh/protocol/replica/origin-limits";
 import type { SimHost } from "../../simulator/host.ts";
 import { World } from "../../simulator/world.ts";
 

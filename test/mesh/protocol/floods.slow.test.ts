@@ -1,22 +1,19 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { TokenBucket } from "../../../src/base/token-bucket.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import { ORIGIN_ENTRIES_PER_SECOND } from "../../../src/mesh/protocol/overlay/entry-intake.ts";
-import type { Message } from "../../../src/mesh/protocol/overlay/messages.ts";
-import { Overlay } from "../../../src/mesh/protocol/overlay/overlay.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { PeerScores } from "../../../src/mesh/protocol/overlay/peer-scores.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import {
-  ENTRIES_PER_ORIGIN_MAX,
-  ORIGIN_BYTES_MAX,
-} from "../../../src/mesh/protocol/replica/origin-limits.ts";
-import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import { ORIGIN_ENTRIES_PER_SECOND } from "#mesh/protocol/overlay/entry-intake";
+import type { Message } from "#mesh/protocol/overlay/messages";
+import { Overlay } from "#mesh/protocol/overlay/overlay";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import { PeerScores } from "#mesh/protocol/overlay/peer-scores";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { ENTRIES_PER_ORIGIN_MAX, ORIGIN_BYTES_MAX } from "#mesh/protocol/replica/origin-limits";
+import { Replica } from "#mesh/protocol/replica/replica";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { addressOf, type NodeId, nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import { Hyparview } from "../../../src/mesh/protocol/overlay/hyparview.ts";
-import type { Message, Peer } from "../../../src/mesh/protocol/overlay/messages.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
+import { addressOf, type NodeId, nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import { Hyparview } from "#mesh/protocol/overlay/hyparview";
+import type { Message, Peer } from "#mesh/protocol/overlay/messages";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
 
 const PEERS: readonly Peer[] = Array.from({ length: 14 }, (_, at) => ({
   id: nodeIdOfKey(new Uint8Array(32).fill(at + 1)),

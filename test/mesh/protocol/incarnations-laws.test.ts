@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { deltasFor, vectorOf } from "../../../src/mesh/protocol/replica/sync.ts";
+import { deltasFor, vectorOf } from "#mesh/protocol/replica/sync";
 import { Node, settle } from "../replica-bench.ts";
 
 const BYTES_MAX = 1_000;

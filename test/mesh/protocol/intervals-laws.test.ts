@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { Intervals } from "../../../src/mesh/protocol/replica/merged-writes.ts";
+import { Intervals } from "#mesh/protocol/replica/merged-writes";
 
 /** Few numbers, so that ranges overlap and the limit for intervals is never reached. */
 const SEQ_MAX = 40;

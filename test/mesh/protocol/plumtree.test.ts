@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { type NodeId, nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { Plumtree } from "../../../src/mesh/protocol/overlay/plumtree.ts";
-import type { Dot, Entry } from "../../../src/mesh/protocol/replica/entry.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { type NodeId, nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import { Plumtree } from "#mesh/protocol/overlay/plumtree";
+import type { Dot, Entry } from "#mesh/protocol/replica/entry";
 import { sha256 } from "../../simulator/maelstrom/node/names.ts";
 
 const idOf = (name: string): NodeId => nodeIdOfKey(sha256(utf8(name)));

@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { HLC_DRIFT_MS_MAX } from "../../../src/base/time/hlc.ts";
-import { type Entry, NO_DOT } from "../../../src/mesh/protocol/replica/entry.ts";
-import {
-  encodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import type { HeldEntry } from "../../../src/mesh/protocol/replica/origin-state.ts";
-import { DELETED_KEYS_MAX } from "../../../src/mesh/protocol/replica/writer.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
+import { type Entry, NO_DOT } from "#mesh/protocol/replica/entry";
+import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
+import { DELETED_KEYS_MAX } from "#mesh/protocol/replica/writer";
 import { simSign } from "../../simulator/trust.ts";
 import { type Disk, Node, newReplica, settle, signed } from "../replica-bench.ts";
 

@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
-import type { Log } from "../../../src/base/log.ts";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
+import type { Log } from "#base/log";
+import { randomInt, SeededRandom } from "#base/random";
+import { openStore } from "#mesh/store/open";
 import { assertHistory, HistoryCache } from "./store-history.ts";
 
 const WRITER = fileURLToPath(new URL("./store-writer.js", import.meta.url));

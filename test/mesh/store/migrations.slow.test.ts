@@ -3,13 +3,13 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import test from "node:test";
 import SQLite, { type Database } from "better-sqlite3";
-import { silentLog } from "../../../src/base/log.ts";
-import { connect, NewerSchema } from "../../../src/mesh/store/connection.ts";
-import { downgrade, migrate, STATE_STEPS, type Step } from "../../../src/mesh/store/migrations.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
-import { pin, readPragma, setPragma } from "../../../src/mesh/store/pin.ts";
-import type { Snapshot } from "../../../src/mesh/store/port.ts";
-import { prepareHistory } from "../../../src/office/history/storage/file-rows.ts";
+import { silentLog } from "#base/log";
+import { connect, NewerSchema } from "#mesh/store/connection";
+import { downgrade, migrate, STATE_STEPS, type Step } from "#mesh/store/migrations";
+import { openStore } from "#mesh/store/open";
+import { pin, readPragma, setPragma } from "#mesh/store/pin";
+import type { Snapshot } from "#mesh/store/port";
+import { prepareHistory } from "#office/history/storage/file-rows";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { assertHistory, batchAt } from "./store-history.ts";
 

@@ -11,11 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
-import type { Store } from "../../../src/mesh/store/port.ts";
-import { REMEMBERED_MAX } from "../../../src/mesh/store/rows.ts";
+import { type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
+import { silentLog } from "#base/log";
+import { openStore } from "#mesh/store/open";
+import type { Store } from "#mesh/store/port";
+import { REMEMBERED_MAX } from "#mesh/store/rows";
 import { folder } from "../../support/cli-harness.ts";
 import { entry, storeSuite } from "./store-suite.ts";
 

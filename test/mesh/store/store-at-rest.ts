@@ -1,5 +1,5 @@
-import { silentLog } from "../../../src/base/log.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
+import { silentLog } from "#base/log";
+import { openStore } from "#mesh/store/open";
 
 // Opens and closes a store, commits to another one, then only creates garbage in short turns of the
 // event loop. Much of it is collected between the turns, while no JavaScript runs.

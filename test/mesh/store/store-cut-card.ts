@@ -2,9 +2,9 @@ import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { silentLog } from "../../../src/base/log.ts";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
+import { silentLog } from "#base/log";
+import { randomInt, SeededRandom } from "#base/random";
+import { openStore } from "#mesh/store/open";
 import { assertHistory, HistoryCache } from "./store-history.ts";
 
 // Simulates power cuts while a store is written. Its disk is an ext4 image on an XFS file system,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { silentLog } from "../../../src/base/log.ts";
-import { pick, randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
+import { silentLog } from "#base/log";
+import { pick, randomInt, SeededRandom } from "#base/random";
+import { openStore } from "#mesh/store/open";
 import { assertHistory, batchAt } from "./store-history.ts";
 
 // Damages copies of a store, each in one place, and opens them. Prints as JSON how often the data

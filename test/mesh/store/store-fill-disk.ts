@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Log, LogLevel } from "../../../src/base/log.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
-import type { Store, StoreFailure } from "../../../src/mesh/store/port.ts";
+import type { Log, LogLevel } from "#base/log";
+import { openStore } from "#mesh/store/open";
+import type { Store, StoreFailure } from "#mesh/store/port";
 import { failCard, fill, mountCard, mountTmpfs, replaceCard } from "../../support/small-disks.ts";
 import { assertHistory, batchAt } from "./store-history.ts";
 

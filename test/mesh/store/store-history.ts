@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
-import type { Batch, Snapshot, StoredEntry } from "../../../src/mesh/store/port.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
+import type { Batch, Snapshot, StoredEntry } from "#mesh/store/port";
 import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
 
 const ORIGINS = [1, 2, 3, 4].map((byte) =>

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { type Address, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
-import type { Result } from "../../../src/base/result.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { type Address, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
+import type { Result } from "#base/result";
 import type {
   Batch,
   Durability,
@@ -11,7 +11,7 @@ import type {
   Store,
   StoredEntry,
   StoreFailure,
-} from "../../../src/mesh/store/port.ts";
+} from "#mesh/store/port";
 
 /** One store under test, with operations that the port lacks. */
 export interface StoreFixture {

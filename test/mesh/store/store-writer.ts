@@ -1,6 +1,6 @@
 import { writeSync } from "node:fs";
-import { silentLog } from "../../../src/base/log.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
+import { silentLog } from "#base/log";
+import { openStore } from "#mesh/store/open";
 import { batchAt, heldLast } from "./store-history.ts";
 
 // Writes the commits of the test history to the store in argument 1 without end, from its last one

@@ -3,13 +3,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
-import type { OriginChange, Scrub, Store } from "../../../src/mesh/store/port.ts";
-import { ASIDE_FILES_MAX } from "../../../src/mesh/store/quarantine.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { nodeIdOfKey } from "#base/id";
+import { silentLog } from "#base/log";
+import { randomInt, SeededRandom } from "#base/random";
+import { openStore } from "#mesh/store/open";
+import type { OriginChange, Scrub, Store } from "#mesh/store/port";
+import { ASIDE_FILES_MAX } from "#mesh/store/quarantine";
 
 const ORIGIN = nodeIdOfKey(new Uint8Array(32));
 const SECRET = "a name that must be deleted";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { UnavailableStore } from "../../../src/mesh/store/unavailable-store.ts";
+import { UnavailableStore } from "#mesh/store/unavailable-store";
 import { markIn, stoppedNode, tempFolder } from "../../daemon/backup/backup-files.ts";
 
 const NOBODY = 65_534;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { tables } from "../../../src/daemon/features.ts";
-import { KeyListeners } from "../../../src/mesh/protocol/replica/key-listeners.ts";
+import { tables } from "#daemon/features";
+import { KeyListeners } from "#mesh/protocol/replica/key-listeners";
 
 const name = fc.oneof(fc.constantFrom(...tables.all.map((table) => table.name)), fc.string());
 const rest = fc.constantFrom("", "/", "/lab", "/advice.stuffy", "/access.visitors", "/a/b");

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { toHex } from "../../../src/base/bytes/bytes.ts";
-import { isRemoval } from "../../../src/base/change.ts";
-import { keyOfNodeId } from "../../../src/base/id.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { type Entry, VALUE_BYTES_MAX } from "../../../src/mesh/protocol/replica/entry.ts";
-import type { AnyRegister } from "../../../src/mesh/tables/register.ts";
-import { JSON_BYTES_MAX, writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import { picturePartTable } from "../../../src/office/rooms/tables.ts";
+import { toHex } from "#base/bytes/bytes";
+import { isRemoval } from "#base/change";
+import { keyOfNodeId } from "#base/id";
+import { tables } from "#daemon/features";
+import { type Entry, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import type { AnyRegister } from "#mesh/tables/register";
+import { JSON_BYTES_MAX, writeRecord } from "#mesh/tables/register-write";
+import { picturePartTable } from "#office/rooms/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 

@@ -1,34 +1,34 @@
 // The ways to leave, and the removal of Dora, who resists, in an office with real signatures.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { change, makeLink, type Session } from "../../../src/api/client/access.ts";
-import { signChange } from "../../../src/api/client/changes.ts";
-import { roomDeletion } from "../../../src/api/client/edits.ts";
-import { type Key, newKey } from "../../../src/api/client/keys.ts";
+import { change, makeLink, type Session } from "#api/client/access";
+import { signChange } from "#api/client/changes";
+import { roomDeletion } from "#api/client/edits";
+import { type Key, newKey } from "#api/client/keys";
 import {
   nameOwner,
   previewLeaving,
   removeAdministrator,
   removeLink,
   replaceKey,
-} from "../../../src/api/client/leaving.ts";
-import { linkRevocation } from "../../../src/base/change.ts";
-import { Refused } from "../../../src/feature/operation.ts";
-import { administrator, linkTable } from "../../../src/feature/writers.ts";
-import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
-import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
-import { signHere } from "../../../src/office/access/changes.ts";
-import { HOLD_MS } from "../../../src/office/access/holds.ts";
-import type { LogDocument } from "../../../src/office/access/schemas.ts";
-import { SWEEP_MS } from "../../../src/office/access/stored-shares.ts";
-import { phoneTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { settingsTable } from "../../../src/office/settings/tables.ts";
-import { modeChange } from "../../../src/office/thermostats/changes.ts";
-import { officeKey } from "../../../src/trust/keys/office-key.ts";
-import { endingChange, newJoinCode } from "../../../src/trust/members/changes.ts";
-import { endingWith, keeps, STAYING_MAX } from "../../../src/trust/members/ending.ts";
-import { joinCodeTable, removedPis, revokedCodes } from "../../../src/trust/members/tables.ts";
+} from "#api/client/leaving";
+import { linkRevocation } from "#base/change";
+import { Refused } from "#feature/operation";
+import { administrator, linkTable } from "#feature/writers";
+import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { encodeSigned } from "#mesh/tables/register-write";
+import { signHere } from "#office/access/changes";
+import { HOLD_MS } from "#office/access/holds";
+import type { LogDocument } from "#office/access/schemas";
+import { SWEEP_MS } from "#office/access/stored-shares";
+import { phoneTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
+import { settingsTable } from "#office/settings/tables";
+import { modeChange } from "#office/thermostats/changes";
+import { officeKey } from "#trust/keys/office-key";
+import { endingChange, newJoinCode } from "#trust/members/changes";
+import { endingWith, keeps, STAYING_MAX } from "#trust/members/ending";
+import { joinCodeTable, removedPis, revokedCodes } from "#trust/members/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { officeChanges } from "../../support/office-changes.ts";
 

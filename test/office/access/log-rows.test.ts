@@ -1,13 +1,13 @@
 // The rows that the log leaves out, and the values that it does not show.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { bytesToSign, valueHash } from "../../../src/base/change.ts";
-import { encodeSigned, writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import { carryChanges } from "../../../src/office/access/changes.ts";
-import { readLog } from "../../../src/office/access/log.ts";
-import { logTable } from "../../../src/office/access/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { BY_MQTT } from "../../../src/office/people/phones.ts";
+import { bytesToSign, valueHash } from "#base/change";
+import { encodeSigned, writeRecord } from "#mesh/tables/register-write";
+import { carryChanges } from "#office/access/changes";
+import { readLog } from "#office/access/log";
+import { logTable } from "#office/access/tables";
+import { phoneChange } from "#office/people/changes";
+import { BY_MQTT } from "#office/people/phones";
 import { simHash } from "../../simulator/trust.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import { signAt } from "../../support/office-site.ts";

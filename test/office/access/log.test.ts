@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { encodeSigned, writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import type { LogDocument } from "../../../src/office/access/schemas.ts";
-import { LOG_SLOTS, logTable } from "../../../src/office/access/tables.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import { endingChange } from "../../../src/trust/members/changes.ts";
+import { encodeSigned, writeRecord } from "#mesh/tables/register-write";
+import type { LogDocument } from "#office/access/schemas";
+import { LOG_SLOTS, logTable } from "#office/access/tables";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { endingChange } from "#trust/members/changes";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { signAt } from "../../support/office-site.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { RequestSender } from "../../../src/feature/caller.ts";
-import { ownerTable, recoveryKeyTable } from "../../../src/feature/writers.ts";
-import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import type { AccessDocument, SetDocument } from "../../../src/office/access/schemas.ts";
-import { ownerProof, setupCode } from "../../../src/office/access/shared/recovery-key.ts";
-import { REQUEST_SLOTS } from "../../../src/office/access/tables.ts";
+import type { RequestSender } from "#feature/caller";
+import { ownerTable, recoveryKeyTable } from "#feature/writers";
+import { ONLY } from "#mesh/tables/keys";
+import type { AccessDocument, SetDocument } from "#office/access/schemas";
+import { ownerProof, setupCode } from "#office/access/shared/recovery-key";
+import { REQUEST_SLOTS } from "#office/access/tables";
 import { SIM_RECOVERY_KEY, simHash } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { BEA, OLIVIA, VISITOR } from "./owned-office.ts";

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { base64urlnopad } from "@scure/base";
-import { err } from "../../../src/base/result.ts";
-import type { RequestSender } from "../../../src/feature/caller.ts";
-import { hasEnded } from "../../../src/office/access/changes.ts";
-import type { AccessDocument, SetDocument } from "../../../src/office/access/schemas.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { err } from "#base/result";
+import type { RequestSender } from "#feature/caller";
+import { hasEnded } from "#office/access/changes";
+import type { AccessDocument, SetDocument } from "#office/access/schemas";
+import { labelChange } from "#office/network/changes";
+import { phoneChange } from "#office/people/changes";
 import { NORMAL_CONDITIONS } from "../../simulator/network.ts";
 import { signAt } from "../../support/office-site.ts";
 import { BEA, linkOfRui, OLIVIA, ownedPi, RUI, TARGET, VISITOR } from "./owned-office.ts";

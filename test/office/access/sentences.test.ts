@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { tables } from "../../../src/daemon/features.ts";
-import type { LogDocument } from "../../../src/office/access/schemas.ts";
-import { DEEDS } from "../../../src/office/access/shared/deeds.ts";
-import { ENGLISH_DEEDS } from "../../../src/office/access/shared/english.ts";
-import { PORTUGUESE_DEEDS } from "../../../src/office/access/shared/portuguese.ts";
-import { changeSentences } from "../../../src/office/access/shared/sentence.ts";
-import type { ChangeReader } from "../../../src/office/access/shared/wording.ts";
-import { logTable } from "../../../src/office/access/tables.ts";
+import { tables } from "#daemon/features";
+import type { LogDocument } from "#office/access/schemas";
+import { DEEDS } from "#office/access/shared/deeds";
+import { ENGLISH_DEEDS } from "#office/access/shared/english";
+import { PORTUGUESE_DEEDS } from "#office/access/shared/portuguese";
+import { changeSentences } from "#office/access/shared/sentence";
+import type { ChangeReader } from "#office/access/shared/wording";
+import { logTable } from "#office/access/tables";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 

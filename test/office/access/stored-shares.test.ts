@@ -1,17 +1,13 @@
 // Links and visitors try to fill a Pi, or to outlast their end.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
-import { hasEnded, vouchFor } from "../../../src/office/access/changes.ts";
-import {
-  LINK_ROWS_MAX,
-  SWEEP_MS,
-  VISITOR_ROWS_MAX,
-} from "../../../src/office/access/stored-shares.ts";
-import { phoneTable } from "../../../src/office/network/tables.ts";
-import { officeWallMs } from "../../../src/office/nodes/office-clock.ts";
-import { targetTable } from "../../../src/office/rooms/tables.ts";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { hasEnded, vouchFor } from "#office/access/changes";
+import { LINK_ROWS_MAX, SWEEP_MS, VISITOR_ROWS_MAX } from "#office/access/stored-shares";
+import { phoneTable } from "#office/network/tables";
+import { officeWallMs } from "#office/nodes/office-clock";
+import { targetTable } from "#office/rooms/tables";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";

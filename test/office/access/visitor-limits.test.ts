@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { VisitorLimits } from "../../../src/office/access/visitor-limits.ts";
+import { VisitorLimits } from "#office/access/visitor-limits";
 
 test("a flood from made-up addresses stops no registered phone", () => {
   const limits = new VisitorLimits();

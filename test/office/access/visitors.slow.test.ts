@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";
-import type { AccessDocument } from "../../../src/office/access/schemas.ts";
-import type { PersonDocument } from "../../../src/office/people/schemas.ts";
-import type { TargetDocument } from "../../../src/office/rooms/schemas.ts";
+import type { AccessDocument } from "#office/access/schemas";
+import type { PersonDocument } from "#office/people/schemas";
+import type { TargetDocument } from "#office/rooms/schemas";
 import { type Host, Lan, lanMissing } from "../../support/lan.ts";
 import { Device, makeSegment, plugIntoSegment } from "../../support/lan-devices.ts";
 import { until } from "../../support/until.ts";

@@ -3,20 +3,20 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { type Problem, problemOf } from "../../../src/base/problems/problem.ts";
+import { type Problem, problemOf } from "#base/problems/problem";
 import {
   HICCUP_MS,
   PROBLEM_TYPES,
   type ProblemRules,
   type ProblemType,
-} from "../../../src/base/problems/problem-types.ts";
-import { problemSentence } from "../../../src/base/problems/sentence.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { problemList } from "../../../src/cli/problem-line.ts";
-import type { Feature } from "../../../src/feature/feature.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import { problemTitle } from "../../../src/office/alerts/shared/title.ts";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
+} from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
+import { SECOND_MS } from "#base/time/time";
+import { problemList } from "#cli/problem-line";
+import type { Feature } from "#feature/feature";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { problemTitle } from "#office/alerts/shared/title";
+import type { AnswerDocument } from "#office/ask/schemas";
 import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
 const ALL = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { type Fault, fault } from "../../../src/base/problems/fault.ts";
-import { recordOfFault } from "../../../src/base/problems/fault-record.ts";
-import { problemOf } from "../../../src/base/problems/problem.ts";
-import { err } from "../../../src/base/result.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Feature } from "../../../src/feature/feature.ts";
-import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
-import { calendarChange } from "../../../src/office/calendars/changes.ts";
-import { calendarsFeature } from "../../../src/office/calendars/feature.ts";
-import { faultsTable, nodeTable } from "../../../src/office/nodes/tables.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { recordOfFault } from "#base/problems/fault-record";
+import { problemOf } from "#base/problems/problem";
+import { err } from "#base/result";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Feature } from "#feature/feature";
+import { ONLY } from "#mesh/tables/keys";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { AnswerDocument } from "#office/ask/schemas";
+import { calendarChange } from "#office/calendars/changes";
+import { calendarsFeature } from "#office/calendars/feature";
+import { faultsTable, nodeTable } from "#office/nodes/tables";
+import type { HealthDocument } from "#office/status/schemas";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
 /** Longer than a Pi takes to look for its faults. */

@@ -1,5 +1,5 @@
 import test from "node:test";
-import { DAY_MS } from "../../../src/base/time/time.ts";
+import { DAY_MS } from "#base/time/time";
 import { checkPoorWifi } from "./poor-wifi.ts";
 
 for (const dying of ["broker", "plug", "pi"] as const) {

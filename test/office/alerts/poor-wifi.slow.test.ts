@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { fault } from "#base/problems/fault";
+import { MINUTE_MS } from "#base/time/time";
 import { checkPoorWifi, heatedOffice, listAt } from "./poor-wifi.ts";
 
 for (const dying of ["broker", "plug", "pi"] as const) {

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import type { ProblemType } from "../../../src/base/problems/problem-types.ts";
-import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { alertsFeature } from "../../../src/office/alerts/feature.ts";
+import type { ProblemType } from "#base/problems/problem-types";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { alertsFeature } from "#office/alerts/feature";
 import { officeOf } from "../../integrations/alert-office.ts";
 import { NORMAL_CONDITIONS } from "../../simulator/network.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";

@@ -5,13 +5,13 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test, { type TestContext } from "node:test";
-import type { ProblemType } from "../../../src/base/problems/problem-types.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { BrokerConnection } from "../../../src/integrations/mqtt/mqtt.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import { calendarChange } from "../../../src/office/calendars/changes.ts";
-import { deviceChange, passwordChange } from "../../../src/office/devices/changes.ts";
-import { settingsFeature } from "../../../src/office/settings/feature.ts";
+import type { ProblemType } from "#base/problems/problem-types";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BrokerConnection } from "#integrations/mqtt/mqtt";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { calendarChange } from "#office/calendars/changes";
+import { deviceChange, passwordChange } from "#office/devices/changes";
+import { settingsFeature } from "#office/settings/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import {
   addressOf,

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { alertsFeature } from "../../../src/office/alerts/feature.ts";
-import { devicesFeature } from "../../../src/office/devices/feature.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
+import { fault } from "#base/problems/fault";
+import { SECOND_MS } from "#base/time/time";
+import { alertsFeature } from "#office/alerts/feature";
+import { devicesFeature } from "#office/devices/feature";
+import { labelChange } from "#office/network/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const PRINTER = "3c:22:fb:00:00:09";

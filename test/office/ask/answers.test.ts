@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { problemOf } from "../../../src/base/problems/problem.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import { answerQuestion } from "../../../src/office/ask/ask.ts";
-import type { AskView } from "../../../src/office/ask/view.ts";
-import type { OccupancyView, ReadingView } from "../../../src/office/rooms/views.ts";
+import { fault } from "#base/problems/fault";
+import { problemOf } from "#base/problems/problem";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { answerQuestion } from "#office/ask/ask";
+import type { AskView } from "#office/ask/view";
+import type { OccupancyView, ReadingView } from "#office/rooms/views";
 import { idOf, node, reading } from "../../support/api-fake-office.ts";
 import { OFFICE } from "./office.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { answerQuestion } from "../../../src/office/ask/ask.ts";
+import { answerQuestion } from "#office/ask/ask";
 import { OFFICE } from "./office.ts";
 
 /** These look like commands, and are none. */

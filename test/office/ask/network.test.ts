@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
-import { answerQuestion } from "../../../src/office/ask/ask.ts";
-import type { AskedPerson, AskView } from "../../../src/office/ask/view.ts";
-import type { HostDocument } from "../../../src/office/network/schemas.ts";
+import { HOUR_MS } from "#base/time/time";
+import { answerQuestion } from "#office/ask/ask";
+import type { AskedPerson, AskView } from "#office/ask/view";
+import type { HostDocument } from "#office/network/schemas";
 import { OFFICE, PRINTER } from "./office.ts";
 
 async function ask(question: string, over: Partial<AskView>): Promise<string> {

@@ -1,12 +1,12 @@
-import { problemOf } from "../../../src/base/problems/problem.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
-import { instant } from "../../../src/feature/fields.ts";
-import type { AskView } from "../../../src/office/ask/view.ts";
-import type { ChartPoint } from "../../../src/office/history/charts.ts";
-import type { HostDocument } from "../../../src/office/network/schemas.ts";
-import type { ReadingView, RoomView, TargetView } from "../../../src/office/rooms/views.ts";
-import { limitsOf } from "../../../src/office/thermostats/comfort.ts";
+import { problemOf } from "#base/problems/problem";
+import type { Kind } from "#base/readings/kind";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { instant } from "#feature/fields";
+import type { AskView } from "#office/ask/view";
+import type { ChartPoint } from "#office/history/charts";
+import type { HostDocument } from "#office/network/schemas";
+import type { ReadingView, RoomView, TargetView } from "#office/rooms/views";
+import { limitsOf } from "#office/thermostats/comfort";
 import { idOf, node, output, reading } from "../../support/api-fake-office.ts";
 
 /** A Tuesday, 15:30. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { answerQuestion } from "../../../src/office/ask/ask.ts";
-import type { Intent } from "../../../src/office/ask/intent.ts";
-import { LANGUAGES } from "../../../src/office/ask/languages/all.ts";
-import { Parser } from "../../../src/office/ask/reading/parse.ts";
+import { answerQuestion } from "#office/ask/ask";
+import type { Intent } from "#office/ask/intent";
+import { LANGUAGES } from "#office/ask/languages/all";
+import { Parser } from "#office/ask/reading/parse";
 import { OFFICE } from "./office.ts";
 
 type Row = readonly [question: string, answer: RegExp];

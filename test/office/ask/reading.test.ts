@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import test from "node:test";
 import fc from "fast-check";
-import { ROOM_KINDS } from "../../../src/base/readings/kind.ts";
-import { wordsOf } from "../../../src/base/text/words.ts";
-import { answerQuestion, completeQuestion } from "../../../src/office/ask/ask.ts";
-import { LANGUAGES } from "../../../src/office/ask/languages/all.ts";
-import { phrasesOf } from "../../../src/office/ask/languages/language.ts";
-import { Parser } from "../../../src/office/ask/reading/parse.ts";
-import { RULES } from "../../../src/office/ask/reading/rules.ts";
-import type { AskView } from "../../../src/office/ask/view.ts";
+import { ROOM_KINDS } from "#base/readings/kind";
+import { wordsOf } from "#base/text/words";
+import { answerQuestion, completeQuestion } from "#office/ask/ask";
+import { LANGUAGES } from "#office/ask/languages/all";
+import { phrasesOf } from "#office/ask/languages/language";
+import { Parser } from "#office/ask/reading/parse";
+import { RULES } from "#office/ask/reading/rules";
+import type { AskView } from "#office/ask/view";
 import { OFFICE } from "./office.ts";
 
 // A time as people write it, and as the answer names it. It is Tuesday, 24 November 2026, 15:30.

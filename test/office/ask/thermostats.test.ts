@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
+import type { AnswerDocument } from "#office/ask/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 test("answers about a target say until when it lasts, and what the thermostat does", async (context) => {

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { err, ok } from "../../../src/base/result.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "../../../src/base/time/time.ts";
-import { calendarChange } from "../../../src/office/calendars/changes.ts";
-import { calendarsFeature } from "../../../src/office/calendars/feature.ts";
-import type { Booking, FeedRequest } from "../../../src/office/calendars/feed/messages.ts";
-import type { BookingsDocument } from "../../../src/office/calendars/schemas.ts";
-import { bookingsTable } from "../../../src/office/calendars/tables.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
-import { modeChange } from "../../../src/office/thermostats/changes.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { err, ok } from "#base/result";
+import { HOUR_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
+import { calendarChange } from "#office/calendars/changes";
+import { calendarsFeature } from "#office/calendars/feature";
+import type { Booking, FeedRequest } from "#office/calendars/feed/messages";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import { bookingsTable } from "#office/calendars/tables";
+import { historyFeature } from "#office/history/feature";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { modeChange } from "#office/thermostats/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { bookingsIn } from "../../../src/office/calendars/feed/occurrences.ts";
+import { bookingsIn } from "#office/calendars/feed/occurrences";
 
 // The clocks of Europe go forward on Sunday, 29 March 2026.
 const QUERY = {

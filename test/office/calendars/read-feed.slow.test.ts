@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
-import { readFeed } from "../../../src/office/calendars/feed/start-reader.ts";
+import { readFeed } from "#office/calendars/feed/start-reader";
 
 const EVENT =
   "BEGIN:VEVENT\nDTSTART:20260110T000000Z\nDURATION:PT1H\nRRULE:FREQ=HOURLY\nEND:VEVENT";

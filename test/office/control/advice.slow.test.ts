@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { threeRooms } from "../../support/three-rooms.ts";
 import { until } from "../../support/until.ts";
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import { Advice, AdviceHistory } from "../../../src/office/control/advice.ts";
-import type { StoredReading } from "../../../src/office/devices/stored-readings.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
-import type { RoomView, TargetView } from "../../../src/office/rooms/views.ts";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import { MINUTE_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { Advice, AdviceHistory } from "#office/control/advice";
+import type { StoredReading } from "#office/devices/stored-readings";
+import { sampleTable } from "#office/devices/tables";
+import type { RoomView, TargetView } from "#office/rooms/views";
 import { reading } from "../../support/api-fake-office.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 

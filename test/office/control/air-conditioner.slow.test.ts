@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import "../../../firmware-bridge/src/mqtt/climate.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { WEEKDAYS } from "../../../src/base/time/week.ts";
-import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import { nodeTable } from "../../../src/office/nodes/tables.ts";
-import { usualChanges } from "../../../src/office/thermostats/changes.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import "#firmware-bridge/mqtt/climate";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { WEEKDAYS } from "#base/time/week";
+import { ONLY } from "#mesh/tables/keys";
+import type { OutputDocument } from "#office/control/schemas";
+import { nodeTable } from "#office/nodes/tables";
+import { usualChanges } from "#office/thermostats/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
 

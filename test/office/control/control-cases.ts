@@ -1,14 +1,9 @@
-import { pick, type Random, randomInt } from "../../../src/base/random.ts";
-import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
-import { ROOM_KINDS } from "../../../src/base/readings/kind.ts";
-import { THERMOSTAT_MODES } from "../../../src/base/readings/thermostat.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type {
-  Condition,
-  ControlFacts,
-  MeasuredFacts,
-  OutputPolicy,
-} from "../../../src/office/control/inputs.ts";
+import { pick, type Random, randomInt } from "#base/random";
+import { RULE_DAYS } from "#base/readings/advice-rule";
+import { ROOM_KINDS } from "#base/readings/kind";
+import { THERMOSTAT_MODES } from "#base/readings/thermostat";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Condition, ControlFacts, MeasuredFacts, OutputPolicy } from "#office/control/inputs";
 
 export interface ControlCase {
   readonly policy: OutputPolicy;

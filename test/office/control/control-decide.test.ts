@@ -1,16 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { conditionOf, type Decision, decide } from "../../../src/office/control/decide.ts";
-import {
-  type ControlFacts,
-  measuredFacts,
-  type OutputPolicy,
-} from "../../../src/office/control/inputs.ts";
-import { ruleTime } from "../../../src/office/control/rules.ts";
-import { explainInEnglish } from "../../../src/office/control/shared/output-reason.ts";
-import { rulesFor } from "../../../src/office/thermostats/shared/output-rules.ts";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { conditionOf, type Decision, decide } from "#office/control/decide";
+import { type ControlFacts, measuredFacts, type OutputPolicy } from "#office/control/inputs";
+import { ruleTime } from "#office/control/rules";
+import { explainInEnglish } from "#office/control/shared/output-reason";
+import { rulesFor } from "#office/thermostats/shared/output-rules";
 
 const MAT = { name: "mat", kind: "switch", room: "lab" } as const;
 const POLICY: OutputPolicy = {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import test from "node:test";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { decide } from "../../../src/office/control/decide.ts";
-import { checkReceipt, type Receipt, receiptOf } from "../../../src/office/control/receipt.ts";
-import { receiptRecord } from "../../../src/office/control/tables.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { randomInt, SeededRandom } from "#base/random";
+import { decide } from "#office/control/decide";
+import { checkReceipt, type Receipt, receiptOf } from "#office/control/receipt";
+import { receiptRecord } from "#office/control/tables";
 import { randomCase, randomThermostatCase } from "./control-cases.ts";
 
 const CASES = 10_000;

@@ -2,10 +2,10 @@
 // those of rules, and `aim.test.ts` those of the setpoint.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { decide } from "../../../src/office/control/decide.ts";
-import type { ControlFacts, OutputPolicy } from "../../../src/office/control/inputs.ts";
-import { CLAIMS } from "../../../src/office/control/thermostat-wish.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { decide } from "#office/control/decide";
+import type { ControlFacts, OutputPolicy } from "#office/control/inputs";
+import { CLAIMS } from "#office/control/thermostat-wish";
 import { HEATER, roomAt, THERMOSTAT, WORKING } from "./control-cases.ts";
 
 const COOLER: OutputPolicy = {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import { decide } from "../../../src/office/control/decide.ts";
-import { EffectWatch, type RoomNeed, RunLimit } from "../../../src/office/control/effect-watch.ts";
-import type { OutputPolicy } from "../../../src/office/control/inputs.ts";
+import type { Switched } from "#base/readings/output";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { decide } from "#office/control/decide";
+import { EffectWatch, type RoomNeed, RunLimit } from "#office/control/effect-watch";
+import type { OutputPolicy } from "#office/control/inputs";
 import { HEATER, roomAt, THERMOSTAT } from "./control-cases.ts";
 
 /** The minutes with a problem, of a device that runs for 8 hours towards 21 °C. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
+import { MINUTE_MS } from "#base/time/time";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { DeviceDocument } from "#office/devices/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";
 

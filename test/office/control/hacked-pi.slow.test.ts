@@ -2,15 +2,11 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { rowsOf } from "../../../src/office/control/output-publisher.ts";
-import type { ReceiptDocument } from "../../../src/office/control/schemas.ts";
-import {
-  BY_HAND_MS_MAX,
-  type OutputRecord,
-  outputTable,
-} from "../../../src/office/control/tables.ts";
-import { officeDevices } from "../../../src/office/devices/devices.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { rowsOf } from "#office/control/output-publisher";
+import type { ReceiptDocument } from "#office/control/schemas";
+import { BY_HAND_MS_MAX, type OutputRecord, outputTable } from "#office/control/tables";
+import { officeDevices } from "#office/devices/devices";
 import { ADDRESS, heatedByPlug, PAUSE_MS } from "./plug-office.ts";
 
 const HIGHEST = Number.MAX_SAFE_INTEGER;

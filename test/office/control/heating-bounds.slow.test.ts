@@ -1,10 +1,10 @@
 // A thermostat's "off" against "on" by hand, and the limit of a heater without effect, at the relay.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import { controlFeature } from "../../../src/office/control/feature.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { controlFeature } from "#office/control/feature";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { sentencesOf } from "../../support/problems.ts";
 import { heatedByPlug, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 

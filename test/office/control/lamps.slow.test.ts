@@ -1,8 +1,8 @@
 // A lamp in the network gets its command before its Pi writes the change.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { controlFeature } from "../../../src/office/control/feature.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { controlFeature } from "#office/control/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const URLS = { platform: "http", on_url: "http://lamp/on", off_url: "http://lamp/off" };

@@ -1,10 +1,10 @@
 // A person switches a heater off in a cold room, and then something goes wrong.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
+import { deviceChange } from "#office/devices/changes";
+import { roomsFeature } from "#office/rooms/feature";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { ADDRESS } from "./plug-office.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { NewRequests, ticketFor } from "../../../src/office/control/last-request.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { NewRequests, ticketFor } from "#office/control/last-request";
 import { Node } from "../../mesh/replica-bench.ts";
 
 test("a ticket is new although its Pi has missed an entry that was overwritten", () => {

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import { controlFeature } from "../../../src/office/control/feature.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { controlFeature } from "#office/control/feature";
 import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
 for (const model of MODELS) {

@@ -1,5 +1,5 @@
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS } from "#base/time/time";
 import { playMisfortunes } from "./unlucky-office.ts";
 
 const SEEDS = 200;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import { endingChange } from "../../../src/trust/members/changes.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { endingChange } from "#trust/members/changes";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";

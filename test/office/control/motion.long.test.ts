@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import type { OutputDocument } from "#office/control/schemas";
 import { RealOffice } from "../../support/real-office.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";

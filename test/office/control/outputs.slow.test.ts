@@ -2,12 +2,8 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import type {
-  OutputDocument,
-  ReceiptDocument,
-  SwitchableDocument,
-} from "../../../src/office/control/schemas.ts";
-import type { TargetDocument } from "../../../src/office/rooms/schemas.ts";
+import type { OutputDocument, ReceiptDocument, SwitchableDocument } from "#office/control/schemas";
+import type { TargetDocument } from "#office/rooms/schemas";
 import { assertFailed, fakeNode, run } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";

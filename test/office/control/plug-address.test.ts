@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { plugAddress } from "../../../src/office/control/plug-address.ts";
-import { devicesFeature } from "../../../src/office/devices/feature.ts";
+import { plugAddress } from "#office/control/plug-address";
+import { devicesFeature } from "#office/devices/feature";
 import { outputConfig } from "../../support/devices.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 

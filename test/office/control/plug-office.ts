@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { controlFeature } from "../../../src/office/control/feature.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { controlFeature } from "#office/control/feature";
+import type { OutputDocument } from "#office/control/schemas";
+import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import type { PlugModel, PlugOptions } from "../../support/stand-ins/plugs.ts";
 

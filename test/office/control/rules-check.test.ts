@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { RULE_DAYS } from "../../../src/base/readings/advice-rule.ts";
-import { localTime, WEEKDAYS, type WrittenHours } from "../../../src/base/time/week.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import type { ReceiptDocument } from "../../../src/office/control/schemas.ts";
-import { hoursChange } from "../../../src/office/thermostats/changes.ts";
+import { RULE_DAYS } from "#base/readings/advice-rule";
+import { localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { ReceiptDocument } from "#office/control/schemas";
+import { hoursChange } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";
 

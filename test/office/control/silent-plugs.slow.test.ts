@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import "../../../firmware-bridge/src/mqtt/switch.ts";
-import type { Problem } from "../../../src/base/problems/problem.ts";
-import { problemSentence } from "../../../src/base/problems/sentence.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import "#firmware-bridge/mqtt/switch";
+import type { Problem } from "#base/problems/problem";
+import { problemSentence } from "#base/problems/sentence";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { ZigbeePlug } from "../../support/stand-ins/zigbee-devices.ts";

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Problem } from "../../../src/base/problems/problem.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { Problem } from "#base/problems/problem";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
 
 test("a sensor that sends a burst, then hourly, never pauses a heater", async (context) => {

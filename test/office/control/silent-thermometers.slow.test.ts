@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SENSOR_PLATFORMS } from "../../../firmware-bridge/src/sensors/drivers/catalogue.ts";
-import { airGradient } from "../../../firmware-bridge/src/wifi/airgradient.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
+import { airGradient } from "#firmware-bridge/wifi/airgradient";
 import { addressOf, thermometer } from "../../support/stand-ins/radio.ts";
 import { json } from "../../support/stand-ins/shelly-api.ts";
 import { AIRGRADIENT } from "../../support/stand-ins/wifi-sensors.ts";

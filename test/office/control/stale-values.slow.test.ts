@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 // A Pi loads these when it needs them, which takes real time and no virtual time.

@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
-import { groupBy } from "../../../src/base/group-by.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { DAY_MS, MINUTE_MS, type Millis } from "../../../src/base/time/time.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import { bucketOf, rollUp, toSteps } from "../../../src/office/history/storage/bucket.ts";
-import type {
-  HistoryBatch,
-  NumberedSeries,
-} from "../../../src/office/history/storage/file-port.ts";
-import { encodeSegment } from "../../../src/office/history/storage/segment.ts";
-import { spanStart } from "../../../src/office/history/storage/tiers.ts";
+import { groupBy } from "#base/group-by";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { historyFeature } from "#office/history/feature";
+import { bucketOf, rollUp, toSteps } from "#office/history/storage/bucket";
+import type { HistoryBatch, NumberedSeries } from "#office/history/storage/file-port";
+import { encodeSegment } from "#office/history/storage/segment";
+import { spanStart } from "#office/history/storage/tiers";
 import type { MemoryPi } from "../../support/memory-office.ts";
 
 /** A reading every five minutes, as of a sensor with the default deadband. */

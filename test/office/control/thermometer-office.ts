@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import "../../../firmware-bridge/src/mqtt/sensor.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import "#firmware-bridge/mqtt/sensor";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { ZigbeeDevice } from "../../support/stand-ins/zigbee-devices.ts";
 import { bluetoothOffice } from "../devices/wireless/bluetooth-office.ts";

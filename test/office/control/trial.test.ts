@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { RuleTrialDocument } from "../../../src/office/control/schemas.ts";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import type { RuleTrialDocument } from "#office/control/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { storePast } from "./stored-past.ts";
 

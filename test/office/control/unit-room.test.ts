@@ -3,11 +3,11 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { mqttClimate } from "../../../firmware-bridge/src/mqtt/climate.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import { NO_RIVALS } from "../../../src/office/control/divided/missing-pis.ts";
-import type { OutputPolicy } from "../../../src/office/control/inputs.ts";
-import { OwnValve } from "../../../src/office/control/own-valve.ts";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { mqttClimate } from "#firmware-bridge/mqtt/climate";
+import { NO_RIVALS } from "#office/control/divided/missing-pis";
+import type { OutputPolicy } from "#office/control/inputs";
+import { OwnValve } from "#office/control/own-valve";
 import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 

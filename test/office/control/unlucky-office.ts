@@ -1,12 +1,12 @@
 // Random misfortunes in an office of three Pis, with a plug of each model and a relay.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { pick, randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { Refused } from "../../../src/feature/operation.ts";
-import { controlFeature } from "../../../src/office/control/feature.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import { pick, randomInt, SeededRandom } from "#base/random";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { Refused } from "#feature/operation";
+import { controlFeature } from "#office/control/feature";
+import { deviceChange } from "#office/devices/changes";
+import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { MODELS } from "./plug-office.ts";
 

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import "../../../firmware-bridge/src/outputs/mqtt.ts";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
+import "#firmware-bridge/outputs/mqtt";
+import { MINUTE_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 async function labWith(context: TestContext, kind: string) {

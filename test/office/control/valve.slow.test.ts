@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import "../../../firmware-bridge/src/mqtt/valve.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { WEEKDAYS } from "../../../src/base/time/week.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import "#firmware-bridge/mqtt/valve";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { WEEKDAYS } from "#base/time/week";
+import type { OutputDocument } from "#office/control/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { announceZigbee, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { reportOf } from "../report/ask-report.ts";

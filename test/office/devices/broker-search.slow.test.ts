@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { sentencesOf } from "../../support/problems.ts";
-import "../../../firmware-bridge/src/mqtt/offers.ts";
-import "../../../firmware-bridge/src/mqtt/sensor.ts";
-import "../../../firmware-bridge/src/mqtt/switch.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import { deviceChange, withChannel } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument, FoundDocument } from "../../../src/office/devices/schemas.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import "#firmware-bridge/mqtt/offers";
+import "#firmware-bridge/mqtt/sensor";
+import "#firmware-bridge/mqtt/switch";
+import { SECOND_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
+import { deviceChange, withChannel } from "#office/devices/changes";
+import type { DeviceDocument, FoundDocument } from "#office/devices/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { announceZigbee, ZIGBEE_MODELS } from "../../support/stand-ins/zigbee.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { findableOf, PLATFORMS } from "../../../firmware-bridge/src/catalogue.ts";
-import { isWiredFind, namesOnlyHardware } from "../../../src/office/devices/changes.ts";
+import { findableOf, PLATFORMS } from "#firmware-bridge/catalogue";
+import { isWiredFind, namesOnlyHardware } from "#office/devices/changes";
 
 const NAMED = { name: "New", pi: "did:key:z1" };
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { EXAMPLE_KEY } from "../../../src/feature/writers.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import { devicesFeature } from "../../../src/office/devices/feature.ts";
-import { PINS } from "../../../src/office/devices/pins.ts";
-import type { DeviceDocument, PinDocument } from "../../../src/office/devices/schemas.ts";
+import { SECOND_MS } from "#base/time/time";
+import { EXAMPLE_KEY } from "#feature/writers";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { devicesFeature } from "#office/devices/feature";
+import { PINS } from "#office/devices/pins";
+import type { DeviceDocument, PinDocument } from "#office/devices/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const MOTION = { platform: "gpio", kind: "motion", pin: 17 };

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
+import { SECOND_MS } from "#base/time/time";
 import {
   calibrated,
   deviceChange,
   newDeviceId,
   removalChanges,
   successorChange,
-} from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
+} from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 async function twoPis(context: TestContext) {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { removalChanges } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import type { SelfDocument } from "../../../src/office/status/schemas.ts";
+import { removalChanges } from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import { devicesOf } from "../../support/devices.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import type { FoundDocument } from "../../../src/office/devices/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
+import { deviceChange } from "#office/devices/changes";
+import type { FoundDocument } from "#office/devices/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { Lan } from "../../support/lan.ts";
 import { LanPlug, lanPlugMissing } from "../../support/lan-plug.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";

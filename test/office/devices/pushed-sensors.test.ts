@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import { pushedTable } from "../../../src/office/devices/tables.ts";
-import type { ReadingDocument, RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { pushedTable } from "#office/devices/tables";
+import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 /** The push sensor belongs to the lab's Pi. */

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
-import { newReadings } from "../../../src/office/history/readings.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
-import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { sampleTable } from "#office/devices/tables";
+import { newReadings } from "#office/history/readings";
+import { roomsFeature } from "#office/rooms/feature";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { sensorConfig } from "../../support/devices.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 

@@ -1,16 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { I2cError } from "../../../firmware-bridge/src/buses/i2c/port.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import { idOfFind } from "../../../src/office/devices/finds.ts";
-import type {
-  DeviceDocument,
-  DeviceSettings,
-  FoundDocument,
-} from "../../../src/office/devices/schemas.ts";
-import { foundTable } from "../../../src/office/devices/tables.ts";
-import { removal } from "../../../src/trust/members/changes.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { I2cError } from "#firmware-bridge/buses/i2c/port";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { idOfFind } from "#office/devices/finds";
+import type { DeviceDocument, DeviceSettings, FoundDocument } from "#office/devices/schemas";
+import { foundTable } from "#office/devices/tables";
+import { removal } from "#trust/members/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { RegisterChip } from "../../support/stand-ins/i2c.ts";

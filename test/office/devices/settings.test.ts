@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { parse } from "yaml";
-import type { SensorConfig } from "../../../firmware-bridge/src/catalogue.ts";
-import { parseDevice } from "../../../firmware-bridge/src/catalogue.ts";
-import { EXAMPLE_KEY } from "../../../src/feature/writers.ts";
-import { deviceTable } from "../../../src/office/devices/tables.ts";
+import { EXAMPLE_KEY } from "#feature/writers";
+import type { SensorConfig } from "#firmware-bridge/catalogue";
+import { parseDevice } from "#firmware-bridge/catalogue";
+import { deviceTable } from "#office/devices/tables";
 import { devicesOf, sensorConfig } from "../../support/devices.ts";
 
 async function sensorsOf(text: string): Promise<readonly SensorConfig[]> {

@@ -2,19 +2,19 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { SENSOR_PLATFORMS } from "../../../firmware-bridge/src/sensors/drivers/catalogue.ts";
-import type { PlatformDeps } from "../../../firmware-bridge/src/sensors/platform.ts";
-import type { Reception } from "../../../firmware-bridge/src/wireless/wireless-sensor.ts";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import { officeDevices } from "../../../src/office/devices/devices.ts";
-import { devicesFeature } from "../../../src/office/devices/feature.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import { readingsIn, sampleRows } from "../../../src/office/devices/stored-readings.ts";
-import { sampleTable, sharedSamplesTable } from "../../../src/office/devices/tables.ts";
-import { newReadings } from "../../../src/office/history/readings.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import type { Kind } from "#base/readings/kind";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
+import type { PlatformDeps } from "#firmware-bridge/sensors/platform";
+import type { Reception } from "#firmware-bridge/wireless/wireless-sensor";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { officeDevices } from "#office/devices/devices";
+import { devicesFeature } from "#office/devices/feature";
+import type { DeviceDocument } from "#office/devices/schemas";
+import { readingsIn, sampleRows } from "#office/devices/stored-readings";
+import { sampleTable, sharedSamplesTable } from "#office/devices/tables";
+import { newReadings } from "#office/history/readings";
+import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const SILENCE_MS = 15 * MINUTE_MS;

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { readCsv } from "../../../src/demo/recording/csv.ts";
-import { allRoomsCsv } from "../../../src/office/history/all-rooms.ts";
-import { CatchUp } from "../../../src/office/history/exchange/catch-up.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import type { OfficeHistoryDocument } from "../../../src/office/history/schemas.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { readCsv } from "#demo/recording/csv";
+import { allRoomsCsv } from "#office/history/all-rooms";
+import { CatchUp } from "#office/history/exchange/catch-up";
+import { historyFeature } from "#office/history/feature";
+import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 async function twoRooms(t: TestContext) {

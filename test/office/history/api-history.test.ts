@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { HistoryQuery } from "../../../src/office/history/charts.ts";
+import type { HistoryQuery } from "#office/history/charts";
 import { FakeOffice, type FakeService, idOf, WALL_MS } from "../../support/api-fake-office.ts";
 import { ask, serveFake } from "../../support/api-harness.ts";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import type { NodeId } from "../../../src/base/id.ts";
-import { DAY_MS } from "../../../src/base/time/time.ts";
-import { rollUp } from "../../../src/office/history/storage/bucket.ts";
-import { spanStart, TIERS } from "../../../src/office/history/storage/tiers.ts";
+import type { NodeId } from "#base/id";
+import { DAY_MS } from "#base/time/time";
+import { rollUp } from "#office/history/storage/bucket";
+import { spanStart, TIERS } from "#office/history/storage/tiers";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { idOf } from "../../support/api-fake-office.ts";
 import { HistoryRig, HOUR_MS, readingEntry } from "./history-rig.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { DAY_MS } from "../../../src/base/time/time.ts";
-import { decodeSegment } from "../../../src/office/history/storage/segment.ts";
+import { DAY_MS } from "#base/time/time";
+import { decodeSegment } from "#office/history/storage/segment";
 import { rigOf } from "./filling-rig.ts";
 import { START_MS } from "./history-rig.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { DAY_MS } from "../../../src/base/time/time.ts";
-import { bucketOf } from "../../../src/office/history/storage/bucket.ts";
-import { PLANS, spanStart } from "../../../src/office/history/storage/tiers.ts";
+import { DAY_MS } from "#base/time/time";
+import { bucketOf } from "#office/history/storage/bucket";
+import { PLANS, spanStart } from "#office/history/storage/tiers";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
 import { idOf } from "../../support/api-fake-office.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { HistoryRequests } from "../../../src/office/history/exchange/requests.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import type { HistoryBatch } from "../../../src/office/history/storage/file-port.ts";
-import { SqliteHistory } from "../../../src/office/history/storage/file-sqlite.ts";
-import type { HealthDocument } from "../../../src/office/status/schemas.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { HistoryRequests } from "#office/history/exchange/requests";
+import { historyFeature } from "#office/history/feature";
+import type { HistoryBatch } from "#office/history/storage/file-port";
+import { SqliteHistory } from "#office/history/storage/file-sqlite";
+import type { HealthDocument } from "#office/status/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "../report/ask-report.ts";
 

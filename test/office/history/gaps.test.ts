@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { recordOfFault } from "../../../src/base/problems/fault-record.ts";
-import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceProblemTable } from "../../../src/office/devices/tables.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
+import { fault } from "#base/problems/fault";
+import { recordOfFault } from "#base/problems/fault-record";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceProblemTable } from "#office/devices/tables";
+import { historyFeature } from "#office/history/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const SILENT = recordOfFault(fault("device-hanging"));

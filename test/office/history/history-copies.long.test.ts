@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import test from "node:test";
-import type { NodeId } from "../../../src/base/id.ts";
-import type { SegmentDocument } from "../../../src/office/history/schemas.ts";
-import { COPIES, holdersOf } from "../../../src/office/history/storage/retention.ts";
-import type { SelfDocument } from "../../../src/office/status/schemas.ts";
+import type { NodeId } from "#base/id";
+import type { SegmentDocument } from "#office/history/schemas";
+import { COPIES, holdersOf } from "#office/history/storage/retention";
+import type { SelfDocument } from "#office/status/schemas";
 import { until } from "../../support/until.ts";
 import { type TimedNode, timedOffice } from "./timed-office.ts";
 

@@ -10,11 +10,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import type { NodeId } from "../../../src/base/id.ts";
-import { err } from "../../../src/base/result.ts";
-import { bucketOf } from "../../../src/office/history/storage/bucket.ts";
-import type { HistoryFile } from "../../../src/office/history/storage/file-port.ts";
-import { SeriesIndex } from "../../../src/office/history/storage/series-index.ts";
+import type { NodeId } from "#base/id";
+import { err } from "#base/result";
+import { bucketOf } from "#office/history/storage/bucket";
+import type { HistoryFile } from "#office/history/storage/file-port";
+import { SeriesIndex } from "#office/history/storage/series-index";
 import { idOf } from "../../support/api-fake-office.ts";
 import { HistoryRig, HOUR_MS, MINUTE_MS, readingEntry, START_MS } from "./history-rig.ts";
 

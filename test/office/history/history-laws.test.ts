@@ -2,39 +2,23 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import test from "node:test";
 import fc from "fast-check";
-import { toHex } from "../../../src/base/bytes/bytes.ts";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { subtractSpan } from "../../../src/office/history/charts.ts";
-import { decodeManifest, encodeManifest } from "../../../src/office/history/exchange/manifest.ts";
-import {
-  decodeHistoryMessage,
-  encodeHistoryMessage,
-} from "../../../src/office/history/exchange/messages.ts";
-import {
-  fromPublished,
-  PUBLISHED_MAX,
-  toPublished,
-} from "../../../src/office/history/exchange/publisher.ts";
-import { decodeJournal, encodeJournal, OpenHour } from "../../../src/office/history/readings.ts";
-import {
-  type Bucket,
-  bucketOf,
-  mergeReadings,
-  rollUp,
-} from "../../../src/office/history/storage/bucket.ts";
+import { toHex } from "#base/bytes/bytes";
+import { nodeIdOfKey } from "#base/id";
+import { subtractSpan } from "#office/history/charts";
+import { decodeManifest, encodeManifest } from "#office/history/exchange/manifest";
+import { decodeHistoryMessage, encodeHistoryMessage } from "#office/history/exchange/messages";
+import { fromPublished, PUBLISHED_MAX, toPublished } from "#office/history/exchange/publisher";
+import { decodeJournal, encodeJournal, OpenHour } from "#office/history/readings";
+import { type Bucket, bucketOf, mergeReadings, rollUp } from "#office/history/storage/bucket";
 import {
   COPIES,
   holdersOf,
   Retention,
   type RetentionParts,
-} from "../../../src/office/history/storage/retention.ts";
-import {
-  decodeSegment,
-  encodeSegment,
-  type Segment,
-} from "../../../src/office/history/storage/segment.ts";
-import { PLANS, type Tier } from "../../../src/office/history/storage/tiers.ts";
-import { historyTable } from "../../../src/office/history/tables.ts";
+} from "#office/history/storage/retention";
+import { decodeSegment, encodeSegment, type Segment } from "#office/history/storage/segment";
+import { PLANS, type Tier } from "#office/history/storage/tiers";
+import { historyTable } from "#office/history/tables";
 
 const HOUR_MS = PLANS.raw.spanMs;
 const START_MS = 490_000 * HOUR_MS;

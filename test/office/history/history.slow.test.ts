@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import type { SegmentDocument } from "../../../src/office/history/schemas.ts";
-import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
+import type { SegmentDocument } from "#office/history/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { until } from "../../support/until.ts";
 import { type TimedNode, timedOffice } from "./timed-office.ts";
 

@@ -3,17 +3,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { HISTORY_BYTES_MAX } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { decodeManifest, encodeManifest } from "../../../src/office/history/exchange/manifest.ts";
-import {
-  decodeHistoryMessage,
-  encodeHistoryMessage,
-} from "../../../src/office/history/exchange/messages.ts";
-import { SegmentServer } from "../../../src/office/history/exchange/segment-server.ts";
-import { decodeJournal } from "../../../src/office/history/readings.ts";
-import { BUCKETS_MAX, SEGMENT_BYTES_MAX } from "../../../src/office/history/storage/segment.ts";
-import { SegmentStore } from "../../../src/office/history/storage/segment-store.ts";
-import { SERIES_PER_ORIGIN_MAX } from "../../../src/office/history/storage/series-index.ts";
+import { HISTORY_BYTES_MAX } from "#mesh/protocol/overlay/parameters";
+import { decodeManifest, encodeManifest } from "#office/history/exchange/manifest";
+import { decodeHistoryMessage, encodeHistoryMessage } from "#office/history/exchange/messages";
+import { SegmentServer } from "#office/history/exchange/segment-server";
+import { decodeJournal } from "#office/history/readings";
+import { BUCKETS_MAX, SEGMENT_BYTES_MAX } from "#office/history/storage/segment";
+import { SegmentStore } from "#office/history/storage/segment-store";
+import { SERIES_PER_ORIGIN_MAX } from "#office/history/storage/series-index";
 import { simHash } from "../../simulator/trust.ts";
 import { HistoryRig, HOUR_MS, readingEntry, START_MS } from "./history-rig.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
-import { Publisher, toPublished } from "../../../src/office/history/exchange/publisher.ts";
-import type { SegmentServer } from "../../../src/office/history/exchange/segment-server.ts";
-import { historyTable, removedHistoryTable } from "../../../src/office/history/tables.ts";
+import { HOUR_MS } from "#base/time/time";
+import { Publisher, toPublished } from "#office/history/exchange/publisher";
+import type { SegmentServer } from "#office/history/exchange/segment-server";
+import { historyTable, removedHistoryTable } from "#office/history/tables";
 import { meet, newIdentity, TrustedPi } from "../../trust/trusted-pi.ts";
 
 const hashes = (fill: number) =>

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { toPublished } from "../../../src/office/history/exchange/publisher.ts";
-import { HistoryRequests } from "../../../src/office/history/exchange/requests.ts";
-import { SegmentServer } from "../../../src/office/history/exchange/segment-server.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import { historyTable } from "../../../src/office/history/tables.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { toPublished } from "#office/history/exchange/publisher";
+import { HistoryRequests } from "#office/history/exchange/requests";
+import { SegmentServer } from "#office/history/exchange/segment-server";
+import { historyFeature } from "#office/history/feature";
+import { historyTable } from "#office/history/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 /** Three Pis, a minute into an hour. `fetches` counts the requests for the lab's open hours. */

@@ -1,8 +1,8 @@
 // A real node whose wall clock is controlled by its parent process. Usage: node timed-node.js
 // CONFIG WALL_MS
 import { homedir, hostname } from "node:os";
-import { loadConfig } from "../../../src/config/load.ts";
-import { startNode } from "../../../src/daemon/start-node.ts";
+import { loadConfig } from "#config/load";
+import { startNode } from "#daemon/start-node";
 
 const [, , explicitPath = "", wall = "0"] = process.argv;
 let wallMs = Number(wall);

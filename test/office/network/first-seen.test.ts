@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
-import { sightingsById } from "../../../src/office/network/first-seen.ts";
-import { firstSeenTable, hostTable, SIGHTINGS_MAX } from "../../../src/office/network/tables.ts";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import type { AnswerDocument } from "#office/ask/schemas";
+import { sightingsById } from "#office/network/first-seen";
+import { firstSeenTable, hostTable, SIGHTINGS_MAX } from "#office/network/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { hostsOf, macOf } from "./searching-office.ts";
 

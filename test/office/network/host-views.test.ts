@@ -1,18 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import { Coverage } from "../../../src/office/network/coverage.ts";
-import { hostViews } from "../../../src/office/network/host-views.ts";
-import {
-  type HostRecord,
-  hostTable,
-  type SubnetRecord,
-  subnetTable,
-} from "../../../src/office/network/tables.ts";
-import { linksTable } from "../../../src/office/nodes/tables.ts";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { ONLY } from "#mesh/tables/keys";
+import { Coverage } from "#office/network/coverage";
+import { hostViews } from "#office/network/host-views";
+import { type HostRecord, hostTable, type SubnetRecord, subnetTable } from "#office/network/tables";
+import { linksTable } from "#office/nodes/tables";
 import { meet, Site } from "../../support/office-site.ts";
 
 const SUBNET = "10.0.0.0/24";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { hostTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import { labelChange } from "#office/network/changes";
+import { hostTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
 import { ask, LiveReader, serve } from "../../support/api-harness.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import type { LanHost } from "../../support/stand-ins/lan.ts";

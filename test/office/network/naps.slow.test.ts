@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { peopleFeature } from "../../../src/office/people/feature.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { phoneChange } from "#office/people/changes";
+import { peopleFeature } from "#office/people/feature";
 import { macOf, personOf, SearchingOffice, showsAll } from "./searching-office.ts";
 
 /** Answers for 30 s after each nap of 2 to 7 minutes. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { phoneChange } from "#office/people/changes";
 import { macOf, personOf, SearchingOffice } from "./searching-office.ts";
 
 const ANA = macOf(1);

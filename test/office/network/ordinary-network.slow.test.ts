@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "../../../src/base/group-by.ts";
-import { isInSubnet, isIpv4, isLinkLocal } from "../../../src/base/ip.ts";
-import type { HostDocument, SubnetDocument } from "../../../src/office/network/schemas.ts";
-import type { PersonDocument } from "../../../src/office/people/schemas.ts";
+import { groupBy } from "#base/group-by";
+import { isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
+import type { HostDocument, SubnetDocument } from "#office/network/schemas";
+import type { PersonDocument } from "#office/people/schemas";
 import type { Host } from "../../support/lan.ts";
 import { assertWithin, until } from "../../support/until.ts";
 import {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { alertsFeature } from "../../../src/office/alerts/feature.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { networkFeature } from "../../../src/office/network/feature.ts";
-import { firstSeenTable, hostTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { alertsFeature } from "#office/alerts/feature";
+import { labelChange } from "#office/network/changes";
+import { networkFeature } from "#office/network/feature";
+import { firstSeenTable, hostTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
 import type { StandInLan } from "../../support/stand-ins/lan.ts";
 import {
   hostsOf,

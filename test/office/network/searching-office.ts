@@ -1,7 +1,7 @@
 import type { TestContext } from "node:test";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { networkFeature } from "../../../src/office/network/feature.ts";
-import { peopleFeature } from "../../../src/office/people/feature.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { networkFeature } from "#office/network/feature";
+import { peopleFeature } from "#office/people/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { StandInLan } from "../../support/stand-ins/lan.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { SubnetDocument } from "../../../src/office/network/schemas.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import type { CallerDocument } from "../../../src/office/people/schemas.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { SubnetDocument } from "#office/network/schemas";
+import { phoneChange } from "#office/people/changes";
+import type { CallerDocument } from "#office/people/schemas";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import type { StandInLan } from "../../support/stand-ins/lan.ts";
 import { macOf, personOf, SearchingOffice, searcherOf, showsAll } from "./searching-office.ts";

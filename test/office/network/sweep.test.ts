@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { Hints } from "../../../src/office/network/search/hints.ts";
-import { isHostAddress, Sweep } from "../../../src/office/network/search/sweep.ts";
+import { SeededRandom } from "#base/random";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { Hints } from "#office/network/search/hints";
+import { isHostAddress, Sweep } from "#office/network/search/sweep";
 
 const sweepOf = (subnet: string, knownIps: readonly string[] = [], seed = 1) =>
   new Sweep(subnet, () => knownIps, new SeededRandom(seed));

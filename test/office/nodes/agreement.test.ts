@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { ONLY } from "../../../src/mesh/tables/keys.ts";
-import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
-import { linksTable, nodeTable } from "../../../src/office/nodes/tables.ts";
+import { ONLY } from "#mesh/tables/keys";
+import type { MeshDocument } from "#office/nodes/schemas";
+import { linksTable, nodeTable } from "#office/nodes/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 async function seenBy(pi: MemoryPi): Promise<string> {

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { type Host, Lan, lanMissing } from "../../support/lan.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";

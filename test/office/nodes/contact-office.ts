@@ -1,8 +1,8 @@
 // A simulated office, and what its Pis say about each other.
 
 import assert from "node:assert/strict";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { cutOff, offlineNodes } from "../../../src/office/nodes/contact.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { cutOff, offlineNodes } from "#office/nodes/contact";
 import type { SimHost } from "../../simulator/host.ts";
 import { NORMAL_CONDITIONS } from "../../simulator/network.ts";
 import { settledOffice } from "../../simulator/scenarios/scenario.ts";

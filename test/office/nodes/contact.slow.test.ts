@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { silentNodes, unreachedNodes } from "../../../src/office/nodes/contact.ts";
-import { clockFaults } from "../../../src/office/nodes/office-clock.ts";
-import { linksTable } from "../../../src/office/nodes/tables.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { silentNodes, unreachedNodes } from "#office/nodes/contact";
+import { clockFaults } from "#office/nodes/office-clock";
+import { linksTable } from "#office/nodes/tables";
 import type { SimHost } from "../../simulator/host.ts";
 import { at, within } from "../../simulator/scenarios/scenario.ts";
 import {

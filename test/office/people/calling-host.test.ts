@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { cookieFor } from "../../../src/office/people/cookie.ts";
-import type { CallerDocument } from "../../../src/office/people/schemas.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { phoneChange } from "#office/people/changes";
+import { cookieFor } from "#office/people/cookie";
+import type { CallerDocument } from "#office/people/schemas";
 import { macOf, personOf, SearchingOffice, showsAll } from "../network/searching-office.ts";
 
 const ANA = macOf(1);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { Persistence } from "../../../src/mesh/persistence.ts";
-import { TableSet } from "../../../src/mesh/tables/table-set.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { phoneTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { Persistence } from "#mesh/persistence";
+import { TableSet } from "#mesh/tables/table-set";
+import { labelChange } from "#office/network/changes";
+import { phoneTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
 import { ManualClock } from "../../support/manual-time.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { Site } from "../../support/office-site.ts";

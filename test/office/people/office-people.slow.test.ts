@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import type { PersonDocument } from "../../../src/office/people/schemas.ts";
+import type { PersonDocument } from "#office/people/schemas";
 import { assertFailed } from "../../support/cli-harness.ts";
 import type { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { NodeView } from "../../../src/office/nodes/nodes.ts";
-import { roomOfPerson } from "../../../src/office/people/person-room.ts";
+import type { NodeView } from "#office/nodes/nodes";
+import { roomOfPerson } from "#office/people/person-room";
 import { idOf, node } from "../../support/api-fake-office.ts";
 
 test("a person's room is only known if the Pis of other rooms could see the device too", () => {

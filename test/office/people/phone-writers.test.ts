@@ -1,13 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import {
-  BY_MQTT,
-  checkWatches,
-  visitorAddress,
-  writerOf,
-} from "../../../src/office/people/phones.ts";
+import { labelChange } from "#office/network/changes";
+import { phoneChange } from "#office/people/changes";
+import { BY_MQTT, checkWatches, visitorAddress, writerOf } from "#office/people/phones";
 import { Site } from "../../support/office-site.ts";
 
 const MAC = "02:00:00:00:00:01";

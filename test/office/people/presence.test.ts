@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { instant } from "../../../src/feature/fields.ts";
-import type { HostView } from "../../../src/office/network/host-views.ts";
-import { personDocuments } from "../../../src/office/people/presence.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { instant } from "#feature/fields";
+import type { HostView } from "#office/network/host-views";
+import { personDocuments } from "#office/people/presence";
 
 const minute = (number: number) => instant(number * MINUTE_MS);
 

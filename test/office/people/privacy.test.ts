@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { LiveBoard } from "../../../src/api/live/live-board.ts";
-import { DAY_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
-import { labelChange } from "../../../src/office/network/changes.ts";
-import { requestTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { cookieFor } from "../../../src/office/people/cookie.ts";
-import { NameRequests } from "../../../src/office/people/requests.ts";
+import { LiveBoard } from "#api/live/live-board";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import type { AnswerDocument } from "#office/ask/schemas";
+import { labelChange } from "#office/network/changes";
+import { requestTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
+import { cookieFor } from "#office/people/cookie";
+import { NameRequests } from "#office/people/requests";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const MAC = "3c:22:fb:01:02:03";

@@ -1,6 +1,6 @@
-import { WEEKDAYS } from "../../../src/base/time/week.ts";
-import { reportFeature } from "../../../src/office/report/feature.ts";
-import type { ReportDocument } from "../../../src/office/report/schemas.ts";
+import { WEEKDAYS } from "#base/time/week";
+import { reportFeature } from "#office/report/feature";
+import type { ReportDocument } from "#office/report/schemas";
 import type { MemoryPi } from "../../support/memory-office.ts";
 
 export const ALL_HOURS = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"]));

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { historyFeature } from "#office/history/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { WEEKDAYS, type WrittenHours } from "../../../src/base/time/week.ts";
-import { reportFeature } from "../../../src/office/report/feature.ts";
-import { roomChange } from "../../../src/office/rooms/changes.ts";
-import { hoursChange } from "../../../src/office/thermostats/changes.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { WEEKDAYS, type WrittenHours } from "#base/time/week";
+import { reportFeature } from "#office/report/feature";
+import { roomChange } from "#office/rooms/changes";
+import { hoursChange } from "#office/thermostats/changes";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { historyFeature } from "#office/history/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { gunzipSync } from "node:zlib";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { ALL_HOURS, reportOf } from "./ask-report.ts";
 

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { Encoded } from "../../../src/feature/operation.ts";
-import type { HistoryQuery } from "../../../src/office/history/charts.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import { reportFeature } from "../../../src/office/report/feature.ts";
-import { reportOperations } from "../../../src/office/report/operations.ts";
-import type { ReportDocument } from "../../../src/office/report/schemas.ts";
-import { findingSentences, temperatureLines } from "../../../src/office/report/shared/findings.ts";
-import { periodOf } from "../../../src/office/report/shared/period.ts";
-import { slicesOf } from "../../../src/office/report/tally.ts";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
+import type { Encoded } from "#feature/operation";
+import type { HistoryQuery } from "#office/history/charts";
+import { historyFeature } from "#office/history/feature";
+import { reportFeature } from "#office/report/feature";
+import { reportOperations } from "#office/report/operations";
+import type { ReportDocument } from "#office/report/schemas";
+import { findingSentences, temperatureLines } from "#office/report/shared/findings";
+import { periodOf } from "#office/report/shared/period";
+import { slicesOf } from "#office/report/tally";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 

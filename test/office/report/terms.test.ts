@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import { historyFeature } from "../../../src/office/history/feature.ts";
-import { noteChanges, termChanges, termsTable } from "../../../src/office/report/tables.ts";
-import { ruleFrom, Terms } from "../../../src/office/report/terms.ts";
-import { targetChange } from "../../../src/office/rooms/changes.ts";
-import { roomValue } from "../../../src/office/rooms/room-rule.ts";
-import { limitsOf } from "../../../src/office/thermostats/comfort.ts";
+import { DAY_MS, HOUR_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import { historyFeature } from "#office/history/feature";
+import { noteChanges, termChanges, termsTable } from "#office/report/tables";
+import { ruleFrom, Terms } from "#office/report/terms";
+import { targetChange } from "#office/rooms/changes";
+import { roomValue } from "#office/rooms/room-rule";
+import { limitsOf } from "#office/thermostats/comfort";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 

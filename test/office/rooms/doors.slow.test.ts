@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Sensor } from "../../../firmware-bridge/src/sensors/sensor.ts";
-import type { Passage } from "../../../src/base/readings/passage.ts";
-import { DoorCounter } from "../../../src/office/rooms/door-counter.ts";
-import { occupancies } from "../../../src/office/rooms/occupancy.ts";
+import type { Passage } from "#base/readings/passage";
+import type { Sensor } from "#firmware-bridge/sensors/sensor";
+import { DoorCounter } from "#office/rooms/door-counter";
+import { occupancies } from "#office/rooms/occupancy";
 import type { SimHost, SimProcess } from "../../simulator/host.ts";
 import { World } from "../../simulator/world.ts";
 import { readingViews } from "../../support/reading-views.ts";

@@ -1,9 +1,9 @@
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
-import { newReadings } from "../../../src/office/history/readings.ts";
-import { SeriesIndex } from "../../../src/office/history/storage/series-index.ts";
-import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
-import { CurrentRooms } from "../../../src/office/rooms/current-rooms.ts";
+import { deviceChange } from "#office/devices/changes";
+import { sampleTable } from "#office/devices/tables";
+import { newReadings } from "#office/history/readings";
+import { SeriesIndex } from "#office/history/storage/series-index";
+import { roomRules } from "#office/rooms/chosen-sensors";
+import { CurrentRooms } from "#office/rooms/current-rooms";
 import { Site } from "../../support/office-site.ts";
 
 const DEVICES_PER_ROOM = 5;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
-import type { HistoryDocument } from "../../../src/office/history/schemas.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
+import { deviceChange } from "#office/devices/changes";
+import { sampleTable } from "#office/devices/tables";
+import type { HistoryDocument } from "#office/history/schemas";
+import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const DEVICES = Array.from({ length: 1_000 }, (_, at) => at);

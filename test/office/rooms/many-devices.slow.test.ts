@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
+import { SHARES } from "#mesh/protocol/replica/origin-limits";
 import { LargeOffice } from "./large-office.ts";
 
 for (const pis of [8, 200]) {

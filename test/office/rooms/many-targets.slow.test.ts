@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import { SHARES } from "../../../src/mesh/protocol/replica/origin-limits.ts";
-import { placeChange, roomChange } from "../../../src/office/rooms/changes.ts";
-import { CurrentRooms } from "../../../src/office/rooms/current-rooms.ts";
-import { Targets, targetViews } from "../../../src/office/rooms/targets.ts";
+import { MINUTE_MS } from "#base/time/time";
+import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { placeChange, roomChange } from "#office/rooms/changes";
+import { CurrentRooms } from "#office/rooms/current-rooms";
+import { Targets, targetViews } from "#office/rooms/targets";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import type { NodeId } from "../../../src/base/id.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { pnCounter } from "../../../src/mesh/protocol/crdt/pn-counter.ts";
+import type { NodeId } from "#base/id";
+import { tables } from "#daemon/features";
+import { pnCounter } from "#mesh/protocol/crdt/pn-counter";
 import {
   type DoorFold,
   doorFolds,
   dueReset,
   type ResetQuestion,
   writeReset,
-} from "../../../src/office/rooms/doors.ts";
-import { likelihoodOf, occupancies } from "../../../src/office/rooms/occupancy.ts";
-import { passagesTable } from "../../../src/office/rooms/tables.ts";
+} from "#office/rooms/doors";
+import { likelihoodOf, occupancies } from "#office/rooms/occupancy";
+import { passagesTable } from "#office/rooms/tables";
 import { meet, Site } from "../../support/office-site.ts";
 
 const ROOM = "hall";

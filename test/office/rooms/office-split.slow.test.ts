@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import test from "node:test";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
-import type { HostDocument, SubnetDocument } from "../../../src/office/network/schemas.ts";
-import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
-import type { CallerDocument, PersonDocument } from "../../../src/office/people/schemas.ts";
-import type { RoomDocument, RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
+import type { AnswerDocument } from "#office/ask/schemas";
+import type { HostDocument, SubnetDocument } from "#office/network/schemas";
+import type { MeshDocument } from "#office/nodes/schemas";
+import type { CallerDocument, PersonDocument } from "#office/people/schemas";
+import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { BOX } from "../../support/devices.ts";
 import { type Host, Lan, lanMissing } from "../../support/lan.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { RoomDocument, RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
-import type { SettingsDocument } from "../../../src/office/settings/schemas.ts";
+import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
+import type { SettingsDocument } from "#office/settings/schemas";
 import { LiveReader } from "../../support/api-harness.ts";
 import { assertFailed } from "../../support/cli-harness.ts";
 import type { NodeProcess } from "../../support/node-process.ts";

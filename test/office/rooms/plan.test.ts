@@ -5,8 +5,8 @@ import {
   PICTURES_MAX,
   pictureChanges,
   pictureSlot,
-} from "../../../src/office/rooms/changes.ts";
-import { pictureBytes, planPictures } from "../../../src/office/rooms/plan.ts";
+} from "#office/rooms/changes";
+import { pictureBytes, planPictures } from "#office/rooms/plan";
 import { meet, Site } from "../../support/office-site.ts";
 
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;

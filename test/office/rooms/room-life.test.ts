@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { EXAMPLE_KEY } from "../../../src/feature/writers.ts";
-import { calendarChange } from "../../../src/office/calendars/changes.ts";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import { placeChange } from "../../../src/office/rooms/changes.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
-import { settingsFeature } from "../../../src/office/settings/feature.ts";
-import { modeChange, usualChanges } from "../../../src/office/thermostats/changes.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { EXAMPLE_KEY } from "#feature/writers";
+import { calendarChange } from "#office/calendars/changes";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { placeChange } from "#office/rooms/changes";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { settingsFeature } from "#office/settings/feature";
+import { modeChange, usualChanges } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const VISITOR = { ip: "192.0.2.77" };

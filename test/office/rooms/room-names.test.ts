@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isName } from "../../../src/base/readings/reading.ts";
-import { nameOfRoomKey, roomKey } from "../../../src/base/text/room-name.ts";
-import { wordsOf } from "../../../src/base/text/words.ts";
-import { findRoom, RoomFinder, roomCalled } from "../../../src/office/rooms/find-room.ts";
+import { isName } from "#base/readings/reading";
+import { nameOfRoomKey, roomKey } from "#base/text/room-name";
+import { wordsOf } from "#base/text/words";
+import { findRoom, RoomFinder, roomCalled } from "#office/rooms/find-room";
 
 const KEYS = [
   ["Küche", "kuche"],

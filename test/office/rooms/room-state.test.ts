@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { err, ok } from "../../../src/base/result.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { calendarChange } from "../../../src/office/calendars/changes.ts";
-import { calendarsFeature } from "../../../src/office/calendars/feature.ts";
-import { passwordChange } from "../../../src/office/devices/changes.ts";
-import { roomChange, sensorChoice } from "../../../src/office/rooms/changes.ts";
-import type { RoomDocument, RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
+import { err, ok } from "#base/result";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { calendarChange } from "#office/calendars/changes";
+import { calendarsFeature } from "#office/calendars/feature";
+import { passwordChange } from "#office/devices/changes";
+import { roomChange, sensorChoice } from "#office/rooms/changes";
+import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const PIR = { kind: "motion", sensor: "pir" } as const;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import { phoneTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import type { PersonDocument } from "../../../src/office/people/schemas.ts";
-import { roomChange, sensorChoice, targetChange } from "../../../src/office/rooms/changes.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
-import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
+import { writeRecord } from "#mesh/tables/register-write";
+import { phoneTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
+import type { PersonDocument } from "#office/people/schemas";
+import { roomChange, sensorChoice, targetChange } from "#office/rooms/changes";
+import { roomsFeature } from "#office/rooms/feature";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 

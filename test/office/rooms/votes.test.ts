@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
-import { sensorChoice } from "../../../src/office/rooms/changes.ts";
-import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
-import { doorFolds } from "../../../src/office/rooms/doors.ts";
-import { roomViews } from "../../../src/office/rooms/rooms.ts";
-import { passagesTable } from "../../../src/office/rooms/tables.ts";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { sampleTable } from "#office/devices/tables";
+import { sensorChoice } from "#office/rooms/changes";
+import { roomRules } from "#office/rooms/chosen-sensors";
+import { doorFolds } from "#office/rooms/doors";
+import { roomViews } from "#office/rooms/rooms";
+import { passagesTable } from "#office/rooms/tables";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews } from "../../support/reading-views.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 /** A lab with the contacts `left`, `right` and `door`. */

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { ownersByMac } from "../../../src/office/network/owners.ts";
-import { phoneTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import { pictureChanges, placeChange, targetChange } from "../../../src/office/rooms/changes.ts";
-import { pictureBytes, planPictures } from "../../../src/office/rooms/plan.ts";
-import { placeTable } from "../../../src/office/rooms/tables.ts";
-import { targetViews } from "../../../src/office/rooms/targets.ts";
-import { currentSettings } from "../../../src/office/settings/tables.ts";
+import { ownersByMac } from "#office/network/owners";
+import { phoneTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
+import { pictureChanges, placeChange, targetChange } from "#office/rooms/changes";
+import { pictureBytes, planPictures } from "#office/rooms/plan";
+import { placeTable } from "#office/rooms/tables";
+import { targetViews } from "#office/rooms/targets";
+import { currentSettings } from "#office/settings/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { Change } from "../../../src/base/change.ts";
-import { Refused } from "../../../src/feature/operation.ts";
+import type { Change } from "#base/change";
+import { Refused } from "#feature/operation";
 import { serve } from "../../support/api-harness.ts";
 
 const setting = (key: string, value: unknown) => ({ key: `setting/${key}`, value: { value } });

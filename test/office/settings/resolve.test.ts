@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { parse } from "yaml";
-import type { AdviceRule } from "../../../src/base/readings/advice-rule.ts";
-import { officeJsonSchema } from "../../../src/config/json-schema.ts";
-import { SCHEMA_BY_KEY } from "../../../src/config/office-schema.ts";
-import { checkSetting, resolve } from "../../../src/office/settings/resolve.ts";
-import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
+import type { AdviceRule } from "#base/readings/advice-rule";
+import { officeJsonSchema } from "#config/json-schema";
+import { SCHEMA_BY_KEY } from "#config/office-schema";
+import { checkSetting, resolve } from "#office/settings/resolve";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { SettingsPi } from "./settings-pi.ts";
 
 function applied(yaml: string) {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type { Values } from "../../../src/base/settings/values.ts";
-import { settingChanges } from "../../../src/office/settings/changes.ts";
-import { SharedSettings } from "../../../src/office/settings/shared-settings.ts";
-import { settingsTable } from "../../../src/office/settings/tables.ts";
-import { settingsDocument } from "../../../src/office/settings/view.ts";
+import type { Values } from "#base/settings/values";
+import { settingChanges } from "#office/settings/changes";
+import { SharedSettings } from "#office/settings/shared-settings";
+import { settingsTable } from "#office/settings/tables";
+import { settingsDocument } from "#office/settings/view";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";

@@ -1,11 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SCHEMA_BY_KEY } from "../../../src/config/office-schema.ts";
-import {
-  pagesOf,
-  SETUP_SECTIONS,
-  sectionOf,
-} from "../../../src/office/settings/shared/setup-pages.ts";
+import { SCHEMA_BY_KEY } from "#config/office-schema";
+import { pagesOf, SETUP_SECTIONS, sectionOf } from "#office/settings/shared/setup-pages";
 
 test("each setting of the office is on one page of Setup", () => {
   for (const key of SCHEMA_BY_KEY.keys()) assert.equal(pagesOf([key]).length, 1, key);

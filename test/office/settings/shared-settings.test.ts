@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { mappingOf, patchBetween, type Values } from "../../../src/base/settings/values.ts";
-import { settingsFeature } from "../../../src/office/settings/feature.ts";
-import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
-import { settingsDocument } from "../../../src/office/settings/view.ts";
+import { mappingOf, patchBetween, type Values } from "#base/settings/values";
+import { settingsFeature } from "#office/settings/feature";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { settingsDocument } from "#office/settings/view";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet } from "../../support/office-site.ts";
 import { sentencesOf } from "../../support/problems.ts";

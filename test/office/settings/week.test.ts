@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { zoneTable } from "../../../src/office/settings/tables.ts";
-import { officeWeek } from "../../../src/office/settings/week.ts";
+import { zoneTable } from "#office/settings/tables";
+import { officeWeek } from "#office/settings/week";
 import { meet } from "../../support/office-site.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { SettingsPi } from "./settings-pi.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { explainThermostat } from "../../../src/base/readings/thermostat.ts";
-import { DAY_MS, HOUR_MS } from "../../../src/base/time/time.ts";
-import type { ThermostatFacts, ThermostatPolicy } from "../../../src/office/thermostats/aim.ts";
-import { aimOf, headStartMs, savingOf } from "../../../src/office/thermostats/aim.ts";
+import { explainThermostat } from "#base/readings/thermostat";
+import { DAY_MS, HOUR_MS } from "#base/time/time";
+import type { ThermostatFacts, ThermostatPolicy } from "#office/thermostats/aim";
+import { aimOf, headStartMs, savingOf } from "#office/thermostats/aim";
 
 const POLICY: ThermostatPolicy = {
   mode: "heat",

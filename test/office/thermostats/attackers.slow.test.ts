@@ -2,23 +2,18 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { Change } from "../../../src/base/change.ts";
-import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "../../../src/base/time/time.ts";
-import { writeRecord } from "../../../src/mesh/tables/register-write.ts";
-import { carryChanges } from "../../../src/office/access/changes.ts";
-import { switchChange } from "../../../src/office/control/changes.ts";
-import type { SwitchableDocument } from "../../../src/office/control/schemas.ts";
-import { BY_HAND_MS_MAX, outputTable } from "../../../src/office/control/tables.ts";
-import { targetChange } from "../../../src/office/rooms/changes.ts";
-import { zoneTable } from "../../../src/office/settings/tables.ts";
-import {
-  hoursChange,
-  modeChange,
-  presetChange,
-  usualChanges,
-} from "../../../src/office/thermostats/changes.ts";
-import { thermostatsFeature } from "../../../src/office/thermostats/feature.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import type { Change } from "#base/change";
+import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
+import { writeRecord } from "#mesh/tables/register-write";
+import { carryChanges } from "#office/access/changes";
+import { switchChange } from "#office/control/changes";
+import type { SwitchableDocument } from "#office/control/schemas";
+import { BY_HAND_MS_MAX, outputTable } from "#office/control/tables";
+import { targetChange } from "#office/rooms/changes";
+import { zoneTable } from "#office/settings/tables";
+import { hoursChange, modeChange, presetChange, usualChanges } from "#office/thermostats/changes";
+import { thermostatsFeature } from "#office/thermostats/feature";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { signAt } from "../../support/office-site.ts";

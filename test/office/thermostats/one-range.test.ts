@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
-import type { Problem } from "../../../src/base/problems/problem.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { lookOf } from "../../../src/dashboard/problems/room-look.ts";
-import type { AnswerDocument } from "../../../src/office/ask/schemas.ts";
-import { targetChange } from "../../../src/office/rooms/changes.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
-import { READY_RULES } from "../../../src/office/settings/shared/ready-rules.ts";
+import type { Problem } from "#base/problems/problem";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { lookOf } from "#dashboard/problems/room-look";
+import type { AnswerDocument } from "#office/ask/schemas";
+import { targetChange } from "#office/rooms/changes";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "../report/ask-report.ts";
 

@@ -2,10 +2,10 @@
 // conditioner and a heater. SUMMER_SEED=7 plays another week, and SUMMER_DAYS=1 only its Monday.
 import assert from "node:assert/strict";
 import test from "node:test";
-import "../../../firmware-bridge/src/mqtt/climate.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { modeChange } from "../../../src/office/thermostats/changes.ts";
-import { thermostatsFeature } from "../../../src/office/thermostats/feature.ts";
+import "#firmware-bridge/mqtt/climate";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { modeChange } from "#office/thermostats/changes";
+import { thermostatsFeature } from "#office/thermostats/feature";
 import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
 import { WinterOffice } from "./winter/winter-office.ts";
 import { dayAt, isOn, type Room, timeAt, workInMs } from "./winter/world.ts";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument, ReceiptDocument } from "../../../src/office/control/schemas.ts";
-import { roomsFeature } from "../../../src/office/rooms/feature.ts";
-import type { RoomTargetDocument } from "../../../src/office/rooms/schemas.ts";
-import { hoursChange } from "../../../src/office/thermostats/changes.ts";
-import { thermostatsFeature } from "../../../src/office/thermostats/feature.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { OutputDocument, ReceiptDocument } from "#office/control/schemas";
+import { roomsFeature } from "#office/rooms/feature";
+import type { RoomTargetDocument } from "#office/rooms/schemas";
+import { hoursChange } from "#office/thermostats/changes";
+import { thermostatsFeature } from "#office/thermostats/feature";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const FREE = { platform: "relay", shortest_run: "0s", shortest_pause: "0s" };

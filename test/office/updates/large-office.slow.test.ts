@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { NodeId } from "../../../src/base/id.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { OwnUpdater } from "../../../src/office/updates/own-updater.ts";
-import { planRollout, type RolloutPi } from "../../../src/office/updates/rollout.ts";
-import type { UpdaterReport } from "../../../src/office/updates/tables.ts";
+import type { NodeId } from "#base/id";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { OwnUpdater } from "#office/updates/own-updater";
+import { planRollout, type RolloutPi } from "#office/updates/rollout";
+import type { UpdaterReport } from "#office/updates/tables";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 
 const OLD = "0.3.0";

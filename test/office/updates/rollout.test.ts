@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { NodeId } from "../../../src/base/id.ts";
+import type { NodeId } from "#base/id";
 import {
   AUTOMATIC,
   planRollout,
   RESTART_MS_MAX,
   type RolloutPi,
   targetOf,
-} from "../../../src/office/updates/rollout.ts";
-import type { UpdateAttempt, UpdaterReport } from "../../../src/office/updates/tables.ts";
+} from "#office/updates/rollout";
+import type { UpdateAttempt, UpdaterReport } from "#office/updates/tables";
 
 const SIGNED = { version: "2", round: "a" };
 const BY_ITSELF = { version: "2", round: AUTOMATIC };

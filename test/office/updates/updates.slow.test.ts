@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { Problem } from "../../../src/base/problems/problem.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { ONLY } from "../../../src/mesh/tables/keys.ts";
+import type { Problem } from "#base/problems/problem";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { ONLY } from "#mesh/tables/keys";
 import {
   automaticChange,
   cancelChanges,
   restartChange,
   resumeChanges,
   updateChange,
-} from "../../../src/office/updates/changes.ts";
-import { updatesFeature } from "../../../src/office/updates/feature.ts";
-import type { UpdatesDocument } from "../../../src/office/updates/schemas.ts";
-import { updaterTable } from "../../../src/office/updates/tables.ts";
+} from "#office/updates/changes";
+import { updatesFeature } from "#office/updates/feature";
+import type { UpdatesDocument } from "#office/updates/schemas";
+import { updaterTable } from "#office/updates/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 

@@ -1,5 +1,5 @@
-import { type Random, SeededRandom } from "../../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { type Random, SeededRandom } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { Scheduler } from "../scheduler.ts";
 import type { Operation } from "./maelstrom-checkers.ts";
 import type { Grudge } from "./maelstrom-router.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SeededRandom } from "../../../src/base/random.ts";
+import { SeededRandom } from "#base/random";
 import { checkCounter, checkSet, type Operation } from "./maelstrom-checkers.ts";
 import { grudgeOf } from "./maelstrom-nemesis.ts";
 

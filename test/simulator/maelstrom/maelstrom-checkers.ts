@@ -1,4 +1,4 @@
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 
 // The same checks as in Maelstrom and Jepsen: jepsen.checker/set-full and
 // maelstrom.workload.pn-counter/checker.

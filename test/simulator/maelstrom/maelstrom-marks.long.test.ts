@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SeededRandom } from "../../../src/base/random.ts";
+import { SeededRandom } from "#base/random";
 import { VirtualBench } from "./maelstrom-bench.ts";
 import { checkSet } from "./maelstrom-checkers.ts";
 import { grudgeOf, KINDS } from "./maelstrom-nemesis.ts";

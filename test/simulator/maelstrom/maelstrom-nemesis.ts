@@ -1,4 +1,4 @@
-import { pick, type Random, randomInt, sample } from "../../../src/base/random.ts";
+import { pick, type Random, randomInt, sample } from "#base/random";
 import type { Grudge } from "./maelstrom-router.ts";
 
 // The kinds of partitions in Jepsen's partition package (jepsen.nemesis.combined).

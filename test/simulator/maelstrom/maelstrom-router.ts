@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { type Random, randomInt } from "../../../src/base/random.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
+import { type Random, randomInt } from "#base/random";
+import type { Millis } from "#base/time/time";
 
 // A router for Maelstrom's protocol (doc/protocol.md). Its network behaves like
 // src/maelstrom/net.clj: latency and loss between servers, none to clients. A message that is in

@@ -1,7 +1,7 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
-import { pick, type Random, randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import { pick, type Random, randomInt, SeededRandom } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Operation } from "./maelstrom-checkers.ts";
 import { drawKind, grudgeOf } from "./maelstrom-nemesis.ts";
 import { type Body, type Latency, Router } from "./maelstrom-router.ts";

@@ -1,9 +1,9 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { EntryAnnouncement } from "../../../src/mesh/protocol/overlay/messages.ts";
-import { ANNOUNCEMENTS_MAX } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import type { Dot, Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import type { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import type { NodeId } from "#base/id";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { EntryAnnouncement } from "#mesh/protocol/overlay/messages";
+import { ANNOUNCEMENTS_MAX } from "#mesh/protocol/overlay/parameters";
+import type { Dot, Entry } from "#mesh/protocol/replica/entry";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import type { NodeStep, ViewsNow } from "./node-step.ts";
 
 /** Entries are remembered for this long after they last arrived. */

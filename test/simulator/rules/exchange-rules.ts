@@ -1,7 +1,7 @@
-import { equalBytes } from "../../../src/base/bytes/bytes.ts";
-import { shortId } from "../../../src/base/id.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { compareDots, NO_DOT } from "../../../src/mesh/protocol/replica/entry.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import { shortId } from "#base/id";
+import { SECOND_MS } from "#base/time/time";
+import { compareDots, NO_DOT } from "#mesh/protocol/replica/entry";
 import { type MeshRule, type MeshStep, received, sent, sentTo } from "./step.ts";
 
 const SOURCE = "Demers and others, section 1.3; docs/internals/protocol.md, anti-entropy";

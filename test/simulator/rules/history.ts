@@ -1,7 +1,7 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Peer, Priority } from "../../../src/mesh/protocol/overlay/messages.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
+import type { Peer, Priority } from "#mesh/protocol/overlay/messages";
 import type { NodeStep } from "./node-step.ts";
 
 /**

@@ -1,6 +1,6 @@
-import { type NodeId, shortId } from "../../../src/base/id.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { OWN_CHOICE_MIN } from "../../../src/mesh/protocol/overlay/views.ts";
+import { type NodeId, shortId } from "#base/id";
+import { SECOND_MS } from "#base/time/time";
+import { OWN_CHOICE_MIN } from "#mesh/protocol/overlay/views";
 import { LATE_MS } from "./history.ts";
 import { type CheckedStep, evicted, lost, type Rule, received, sent, sentTo } from "./step.ts";
 

@@ -1,8 +1,8 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import type { OverlayEvent } from "../../../src/mesh/protocol/overlay/overlay.ts";
-import type { OverlayParameters } from "../../../src/mesh/protocol/overlay/parameters.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import type { OverlayEvent } from "#mesh/protocol/overlay/overlay";
+import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
 
 /** The neighbours and the reserve of a node at one moment. */
 export interface ViewsNow {

@@ -1,6 +1,6 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import type { Message, MessageType } from "../../../src/mesh/protocol/overlay/messages.ts";
-import type { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import type { NodeId } from "#base/id";
+import type { Message, MessageType } from "#mesh/protocol/overlay/messages";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import type { EntryHistory } from "./entry-history.ts";
 import type { NodeHistory } from "./history.ts";
 import type { NodeStep } from "./node-step.ts";

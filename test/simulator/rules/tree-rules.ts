@@ -1,5 +1,5 @@
-import { type NodeId, shortId } from "../../../src/base/id.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
+import { type NodeId, shortId } from "#base/id";
+import { SECOND_MS } from "#base/time/time";
 import { nameOf } from "./entry-history.ts";
 import { LATE_MS } from "./history.ts";
 import { type MeshRule, type MeshStep, received, sent, sentTo } from "./step.ts";

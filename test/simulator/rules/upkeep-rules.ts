@@ -1,6 +1,6 @@
-import { shortId } from "../../../src/base/id.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import type { Peer } from "../../../src/mesh/protocol/overlay/messages.ts";
+import { shortId } from "#base/id";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { Peer } from "#mesh/protocol/overlay/messages";
 import { LATE_MS } from "./history.ts";
 import { type CheckedStep, type Rule, received, sent, sentTo } from "./step.ts";
 

@@ -1,9 +1,9 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import type { OverlayParameters } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import type { Views } from "../../../src/mesh/protocol/overlay/views.ts";
-import type { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
+import type { Views } from "#mesh/protocol/overlay/views";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { EntryHistory } from "./entry-history.ts";
 import { EXCHANGE_RULES } from "./exchange-rules.ts";
 import { NodeHistory } from "./history.ts";

@@ -1,12 +1,12 @@
-import { addressOf, type NodeId } from "../../../src/base/id.ts";
-import { pick, SeededRandom } from "../../../src/base/random.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import type { OverlayEffect } from "../../../src/mesh/protocol/overlay/effects.ts";
-import { Hyparview } from "../../../src/mesh/protocol/overlay/hyparview.ts";
-import type { Message, Peer } from "../../../src/mesh/protocol/overlay/messages.ts";
-import type { OverlayParameters } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { Plumtree } from "../../../src/mesh/protocol/overlay/plumtree.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
+import { addressOf, type NodeId } from "#base/id";
+import { pick, SeededRandom } from "#base/random";
+import type { Millis } from "#base/time/time";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import { Hyparview } from "#mesh/protocol/overlay/hyparview";
+import type { Message, Peer } from "#mesh/protocol/overlay/messages";
+import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
+import { Plumtree } from "#mesh/protocol/overlay/plumtree";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Graph } from "../graph.ts";
 import { Scheduler } from "../scheduler.ts";
 

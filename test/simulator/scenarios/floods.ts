@@ -1,9 +1,6 @@
-import type { Millis } from "../../../src/base/time/time.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import {
-  ENTRIES_PER_ORIGIN_MAX,
-  ORIGIN_BYTES_MAX,
-} from "../../../src/mesh/protocol/replica/origin-limits.ts";
+import type { Millis } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
+import { ENTRIES_PER_ORIGIN_MAX, ORIGIN_BYTES_MAX } from "#mesh/protocol/replica/origin-limits";
 import type { SimHost } from "../host.ts";
 import type { World } from "../world.ts";
 import { at, expect, type Scenario, settledOffice, whole, within } from "./scenario.ts";

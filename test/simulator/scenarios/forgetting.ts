@@ -1,4 +1,4 @@
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { SimHost } from "../host.ts";
 import { simRemoval } from "../trust.ts";
 import { at, expect, neighbours, type Scenario, settledOffice, whole, within } from "./scenario.ts";

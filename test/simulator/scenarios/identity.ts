@@ -1,4 +1,4 @@
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { World } from "../world.ts";
 import { at, expect, neighbours, type Scenario, settledOffice, whole, within } from "./scenario.ts";
 

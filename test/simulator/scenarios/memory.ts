@@ -1,4 +1,4 @@
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS } from "#base/time/time";
 import { at, expect, neighbours, type Scenario, settledOffice, whole } from "./scenario.ts";
 import { forge } from "./walks.ts";
 

@@ -1,6 +1,6 @@
-import { addressOf } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { ConfiguredPeers } from "../../../src/mesh/discovery/configured.ts";
+import { addressOf } from "#base/id";
+import { silentLog } from "#base/log";
+import { ConfiguredPeers } from "#mesh/discovery/configured";
 import { whyUnsettled } from "../checks.ts";
 import type { SimHost } from "../host.ts";
 import { MESH_PORT } from "../transport.ts";

@@ -1,6 +1,6 @@
-import { addressOf } from "../../../src/base/id.ts";
-import { SECOND_MS } from "../../../src/base/time/time.ts";
-import { OTHERS_FLUSH_MS } from "../../../src/mesh/persistence.ts";
+import { addressOf } from "#base/id";
+import { SECOND_MS } from "#base/time/time";
+import { OTHERS_FLUSH_MS } from "#mesh/persistence";
 import { sendForged } from "../forgery.ts";
 import { realCodec } from "../frames.ts";
 import type { SimHost } from "../host.ts";

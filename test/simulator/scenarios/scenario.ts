@@ -1,4 +1,4 @@
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 import { whyUnsettled } from "../checks.ts";
 import type { SimHost } from "../host.ts";
 import { Violation } from "../violation.ts";

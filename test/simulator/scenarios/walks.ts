@@ -1,4 +1,4 @@
-import type { Message } from "../../../src/mesh/protocol/overlay/messages.ts";
+import type { Message } from "#mesh/protocol/overlay/messages";
 import { realCodec } from "../frames.ts";
 import type { SimHost } from "../host.ts";
 import type { World } from "../world.ts";

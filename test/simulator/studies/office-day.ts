@@ -1,6 +1,6 @@
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
+import type { Kind } from "#base/readings/kind";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { sampleTable } from "#office/devices/tables";
 import { sampleOf } from "../../support/office-site.ts";
 import { realCodec } from "../frames.ts";
 import type { SimHost } from "../host.ts";

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 import type { SimHost } from "../host.ts";
 
 const SIZE = 720;

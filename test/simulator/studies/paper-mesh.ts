@@ -1,8 +1,5 @@
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import {
-  DEFAULT_PARAMETERS,
-  type OverlayParameters,
-} from "../../../src/mesh/protocol/overlay/parameters.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import { type Broadcast, ScaleMesh } from "../scale/scale-mesh.ts";
 
 /** A membership cycle of the paper: one shuffle per node. */

@@ -1,4 +1,4 @@
-import type { OverlayParameters } from "../../../src/mesh/protocol/overlay/parameters.ts";
+import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import type { Broadcast, ScaleMesh } from "../scale/scale-mesh.ts";
 import { CYCLE_MS, mean, PAPER_PARAMETERS, reliability, stableMesh } from "./paper-mesh.ts";
 import { markdown, percent, type Study } from "./study.ts";

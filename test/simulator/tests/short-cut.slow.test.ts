@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { toHex } from "../../../src/base/bytes/bytes.ts";
+import { toHex } from "#base/bytes/bytes";
 import { World } from "../world.ts";
 
 /** How long two halves may take to agree after a network cut. */

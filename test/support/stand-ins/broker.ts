@@ -1,7 +1,7 @@
-import type { OpenDeviceBroker, Subscription } from "../../../src/base/device-broker.ts";
-import { oncePer } from "../../../src/base/once-per.ts";
-import { fault } from "../../../src/base/problems/fault.ts";
-import { FaultError } from "../../../src/base/problems/fault-error.ts";
+import type { OpenDeviceBroker, Subscription } from "#base/device-broker";
+import { oncePer } from "#base/once-per";
+import { fault } from "#base/problems/fault";
+import { FaultError } from "#base/problems/fault-error";
 
 /** A Pi as the broker sees it. Its shares end with its process. */
 interface BrokerClient {

@@ -1,9 +1,9 @@
+import { utf8 } from "#base/bytes/bytes";
 import type {
   ByteStream,
   ByteStreamEvents,
   OpenByteStream,
-} from "../../../firmware-bridge/src/buses/serial/serial-port.ts";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
+} from "#firmware-bridge/buses/serial/serial-port";
 
 /** A simulated serial device that can be unplugged. */
 export class MemoryDevice {

@@ -1,13 +1,13 @@
-import { Counters } from "../../../src/base/counters.ts";
-import type { NodeId } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import type { Clock } from "../../../src/base/time/time.ts";
-import type { Timers } from "../../../src/base/time/timers.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import type { MeshDriver } from "../../../src/mesh/driver.ts";
-import type { NodeContext } from "../../../src/mesh/node-context.ts";
-import type { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
+import { Counters } from "#base/counters";
+import type { NodeId } from "#base/id";
+import { silentLog } from "#base/log";
+import { SeededRandom } from "#base/random";
+import type { Clock } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
+import { tables } from "#daemon/features";
+import type { MeshDriver } from "#mesh/driver";
+import type { NodeContext } from "#mesh/node-context";
+import type { Replica } from "#mesh/protocol/replica/replica";
 
 /** A node's context with just the methods of the mesh that a test gives. */
 export function contextWith(parts: {

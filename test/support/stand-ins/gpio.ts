@@ -4,7 +4,7 @@ import type {
   LineLevel,
   LineRequest,
   OpenLine,
-} from "../../../firmware-bridge/src/buses/gpio/port.ts";
+} from "#firmware-bridge/buses/gpio/port";
 
 /** Simulated GPIO lines that a test controls. */
 export class MemoryHeader {

@@ -1,4 +1,4 @@
-import { type I2cBus, i2cError } from "../../../firmware-bridge/src/buses/i2c/port.ts";
+import { type I2cBus, i2cError } from "#firmware-bridge/buses/i2c/port";
 
 /** A simulated chip. It throws the kernel's error codes, such as ENXIO. */
 export interface MemoryChip {

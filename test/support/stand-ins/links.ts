@@ -1,13 +1,13 @@
-import { type Address, addressOf, type NodeId } from "../../../src/base/id.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
-import { LinkTable } from "../../../src/mesh/links/link-table.ts";
+import { type Address, addressOf, type NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import { LinkTable } from "#mesh/links/link-table";
 import type {
   LinkEvent,
   LinkFailure,
   LinkIdentity,
   LinkStats,
   LinkTransport,
-} from "../../../src/mesh/links/port.ts";
+} from "#mesh/links/port";
 import { MemoryPipe, type Schedule } from "./pipe.ts";
 
 /** First port for a node that listens on port 0. */

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import { err, ok, type Result } from "../../../src/base/result.ts";
+import type { NodeId } from "#base/id";
+import { err, ok, type Result } from "#base/result";
 import type {
   Batch,
   Durability,
@@ -9,7 +9,7 @@ import type {
   StoredEntry,
   StoreFailure,
   StoreState,
-} from "../../../src/mesh/store/port.ts";
+} from "#mesh/store/port";
 
 /** The content of a store: of its file, or of the disk after a power cut. */
 class Content {

@@ -1,6 +1,6 @@
-import type { OutputDriver, OutputStatus } from "../../../firmware-bridge/src/outputs/driver.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { Switched } from "#base/readings/output";
+import type { Millis } from "#base/time/time";
+import type { OutputDriver, OutputStatus } from "#firmware-bridge/outputs/driver";
 
 /** A device that answers at once, and notes when it was switched in simulated time. */
 export class StandInOutput implements OutputDriver {

@@ -1,10 +1,6 @@
-import type { NodeId } from "../../../src/base/id.ts";
-import {
-  isSentToPeer,
-  type PeerConnection,
-  type Pipe,
-} from "../../../src/mesh/links/peer-connection.ts";
-import type { LinkFailure } from "../../../src/mesh/links/port.ts";
+import type { NodeId } from "#base/id";
+import { isSentToPeer, type PeerConnection, type Pipe } from "#mesh/links/peer-connection";
+import type { LinkFailure } from "#mesh/links/port";
 
 /** Calls a task later; tasks of one lane run in the order of scheduling. */
 export type Schedule = (task: () => void, lane: object) => void;

@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { WebSocketServer } from "ws";
-import type { HttpReply, HttpRequest } from "../../../src/base/http-request.ts";
-import { parseMac } from "../../../src/base/mac.ts";
+import type { HttpReply, HttpRequest } from "#base/http-request";
+import { parseMac } from "#base/mac";
 import type { StandInPlug } from "./plugs.ts";
 
 /** Plugs by their addresses, in memory. It gives drivers their `request` and `addressOf`. */

@@ -1,6 +1,6 @@
-import type { HttpReply } from "../../../src/base/http-request.ts";
-import type { Switched } from "../../../src/base/readings/output.ts";
-import { type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { HttpReply } from "#base/http-request";
+import type { Switched } from "#base/readings/output";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { answerFirstShelly, LaterShelly } from "./shelly-api.ts";
 import { TasmotaApi } from "./tasmota-api.ts";
 

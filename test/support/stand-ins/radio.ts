@@ -1,7 +1,7 @@
 import { createCipheriv } from "node:crypto";
-import type { Advertisement } from "../../../firmware-bridge/src/bluetooth/advertisement.ts";
-import type { Radio, RadioListener } from "../../../firmware-bridge/src/bluetooth/radio.ts";
-import type { Clock, Millis } from "../../../src/base/time/time.ts";
+import type { Clock, Millis } from "#base/time/time";
+import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
+import type { Radio, RadioListener } from "#firmware-bridge/bluetooth/radio";
 import type { SimHost } from "../../simulator/host.ts";
 
 /** A Bluetooth radio that hears what a test gives it. */

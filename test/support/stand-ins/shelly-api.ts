@@ -2,8 +2,8 @@
 // the fixtures of home-assistant/core, and for the first in the tests of evcc-io/evcc.
 
 import { createHash } from "node:crypto";
-import type { HttpReply } from "../../../src/base/http-request.ts";
-import { HOUR_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
+import type { HttpReply } from "#base/http-request";
+import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { PlugRequest, StandInPlug } from "./plugs.ts";
 
 /** Firmware 2.0, "Nonce Tracking and Eviction". */

@@ -1,4 +1,4 @@
-import type { SensorFiles } from "../../../firmware-bridge/src/buses/sysfs/port.ts";
+import type { SensorFiles } from "#firmware-bridge/buses/sysfs/port";
 
 /** Simulated files of the kernel. They can disappear or fail. */
 export class MemoryFiles implements SensorFiles {

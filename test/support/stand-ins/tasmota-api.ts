@@ -1,4 +1,4 @@
-import type { HttpReply } from "../../../src/base/http-request.ts";
+import type { HttpReply } from "#base/http-request";
 import { LIMIT_W, type PlugRequest, type StandInPlug } from "./plugs.ts";
 import { json } from "./shelly-api.ts";
 

@@ -1,5 +1,5 @@
-import type { UpdaterFiles } from "../../../src/feature/feature.ts";
-import type { UpdaterStatus } from "../../../src/office/updates/updater-status.ts";
+import type { UpdaterFiles } from "#feature/feature";
+import type { UpdaterStatus } from "#office/updates/updater-status";
 
 type UpdateResult = NonNullable<UpdaterStatus["result"]>;
 

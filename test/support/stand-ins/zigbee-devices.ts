@@ -1,4 +1,4 @@
-import type { Switched } from "../../../src/base/readings/output.ts";
+import type { Switched } from "#base/readings/output";
 import type { StandInBroker } from "./broker.ts";
 
 /**

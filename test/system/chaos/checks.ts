@@ -1,7 +1,7 @@
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
-import type { PersonDocument } from "../../../src/office/people/schemas.ts";
-import type { ReadingDocument, RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { MeshDocument } from "#office/nodes/schemas";
+import type { PersonDocument } from "#office/people/schemas";
+import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { sentencesOf } from "../../support/problems.ts";
 import type { Allowed, Ledger } from "./ledger.ts";
 import type { Pi } from "./pi.ts";

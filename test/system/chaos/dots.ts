@@ -3,8 +3,8 @@ import { copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import SQLite from "better-sqlite3";
-import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
-import { pin } from "../../../src/mesh/store/pin.ts";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import { pin } from "#mesh/store/pin";
 import type { Pi } from "./pi.ts";
 
 interface Row {

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
+import { randomInt, SeededRandom } from "#base/random";
 import type { Dots } from "./dots.ts";
 import type { Pi } from "./pi.ts";
 import { type Fault, type FaultKind, versionSignals } from "./plan.ts";

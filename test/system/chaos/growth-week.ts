@@ -3,12 +3,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toHex } from "../../../src/base/bytes/bytes.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { pick, randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
-import type { Batch, Durability, Store } from "../../../src/mesh/store/port.ts";
+import { toHex } from "#base/bytes/bytes";
+import { silentLog } from "#base/log";
+import { pick, randomInt, SeededRandom } from "#base/random";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import { openStore } from "#mesh/store/open";
+import type { Batch, Durability, Store } from "#mesh/store/port";
 import { SimClock } from "../../simulator/clock.ts";
 import type { SimLan } from "../../simulator/discovery.ts";
 import { SimHost } from "../../simulator/host.ts";

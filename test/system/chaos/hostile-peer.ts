@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { connect as tlsConnect } from "node:tls";
-import { addressOf } from "../../../src/base/id.ts";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
-import { WIRE_VERSION } from "../../../src/mesh/protocol/overlay/codec.ts";
-import { identityFromPem } from "../../../src/trust/keys/identity.ts";
+import { addressOf } from "#base/id";
+import { randomInt, SeededRandom } from "#base/random";
+import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
+import { identityFromPem } from "#trust/keys/identity";
 import { makeCredentials, openAs } from "../../mesh/links/link-certificates.ts";
 import { MeshMember } from "../../support/mesh-member.ts";
 

@@ -1,4 +1,4 @@
-import { pick, randomInt, SeededRandom, sample } from "../../../src/base/random.ts";
+import { pick, randomInt, SeededRandom, sample } from "#base/random";
 
 export const FAULT_KINDS = [
   "kill",

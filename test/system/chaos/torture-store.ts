@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { randomInt, SeededRandom } from "../../../src/base/random.ts";
+import { randomInt, SeededRandom } from "#base/random";
 import type { Cut } from "../../mesh/store/store-cut-card.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
 import type { Line } from "./torture-lines.ts";

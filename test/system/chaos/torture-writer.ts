@@ -3,18 +3,18 @@
 // FIRST_WRITE
 import { createHash, randomUUID } from "node:crypto";
 import { writeSync } from "node:fs";
-import { utf8 } from "../../../src/base/bytes/bytes.ts";
-import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../src/base/id.ts";
-import { silentLog } from "../../../src/base/log.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { systemTimers } from "../../../src/base/time/timers.ts";
-import { keyRules } from "../../../src/daemon/features.ts";
-import { assembleNode } from "../../../src/mesh/assemble.ts";
-import { createFrameCodec } from "../../../src/mesh/protocol/overlay/codec.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
-import { openStore } from "../../../src/mesh/store/open.ts";
+import { utf8 } from "#base/bytes/bytes";
+import { nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
+import { silentLog } from "#base/log";
+import { SeededRandom } from "#base/random";
+import { systemTimers } from "#base/time/timers";
+import { keyRules } from "#daemon/features";
+import { assembleNode } from "#mesh/assemble";
+import { createFrameCodec } from "#mesh/protocol/overlay/codec";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import { openStore } from "#mesh/store/open";
 import { SIM_CREDENTIAL, simSign, simTrust } from "../../simulator/trust.ts";
 import { isDurable, KEY_PREFIX, keyAt, type Line, type Said, takesBack } from "./torture-lines.ts";
 

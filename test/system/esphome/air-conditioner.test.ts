@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { text } from "node:stream/consumers";
 import test from "node:test";
-import { MINUTE_MS } from "../../../src/base/time/time.ts";
-import type { OutputDocument } from "../../../src/office/control/schemas.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
-import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
+import { MINUTE_MS } from "#base/time/time";
+import type { OutputDocument } from "#office/control/schemas";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
 import { PHONE, screenshot } from "../../dashboard/chromium.ts";
 import { ALL_HOURS } from "../../office/report/ask-report.ts";
 import { GuideOffice, guideOfficeMissing, type Tab } from "../../support/guide-office.ts";

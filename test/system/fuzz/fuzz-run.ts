@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { pick, type Random, randomInt, SeededRandom } from "../../../src/base/random.ts";
+import { pick, type Random, randomInt, SeededRandom } from "#base/random";
 import { changeBytes, INPUT_BYTES_MAX } from "./mutate-bytes.ts";
 import { changeFields } from "./mutate-fields.ts";
 import { changeText } from "./mutate-text.ts";

@@ -1,5 +1,5 @@
-import { concatBytes } from "../../../src/base/bytes/bytes.ts";
-import { pick, type Random, randomInt } from "../../../src/base/random.ts";
+import { concatBytes } from "#base/bytes/bytes";
+import { pick, type Random, randomInt } from "#base/random";
 
 /** Longest input. Frames can be four times longer, but that finds nothing new. */
 export const INPUT_BYTES_MAX = 64 * 1024;

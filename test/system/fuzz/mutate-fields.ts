@@ -1,6 +1,6 @@
-import { ByteReader, ByteWriter } from "../../../src/base/bytes/byte-stream.ts";
-import { concatBytes } from "../../../src/base/bytes/bytes.ts";
-import { pick, type Random, randomInt } from "../../../src/base/random.ts";
+import { ByteReader, ByteWriter } from "#base/bytes/byte-stream";
+import { concatBytes } from "#base/bytes/bytes";
+import { pick, type Random, randomInt } from "#base/random";
 import { INPUT_BYTES_MAX } from "./mutate-bytes.ts";
 
 /** How deep to change nested records. */

@@ -1,5 +1,5 @@
-import { fromUtf8, utf8 } from "../../../src/base/bytes/bytes.ts";
-import { pick, type Random, randomInt } from "../../../src/base/random.ts";
+import { fromUtf8, utf8 } from "#base/bytes/bytes";
+import { pick, type Random, randomInt } from "#base/random";
 import { INPUT_BYTES_MAX } from "./mutate-bytes.ts";
 
 /** Texts that often break parsers of numbers, names, JSON, YAML and headers. */

@@ -1,9 +1,9 @@
 import { connect } from "node:net";
-import { ApiServer } from "../../../src/api/server.ts";
-import { splitAddress } from "../../../src/base/id.ts";
-import { KIND_NAMES } from "../../../src/base/readings/kind.ts";
-import { ok } from "../../../src/base/result.ts";
-import { accessFacts } from "../../../src/daemon/access-facts.ts";
+import { ApiServer } from "#api/server";
+import { splitAddress } from "#base/id";
+import { KIND_NAMES } from "#base/readings/kind";
+import { ok } from "#base/result";
+import { accessFacts } from "#daemon/access-facts";
 import { FakeOffice } from "../../support/api-fake-office.ts";
 import { systemClock } from "../../support/api-harness.ts";
 import { type FuzzTarget, hold } from "./target.ts";

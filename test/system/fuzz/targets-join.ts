@@ -1,10 +1,10 @@
-import { equalBytes } from "../../../src/base/bytes/bytes.ts";
-import type { RecordCodec } from "../../../src/base/bytes/tlv.ts";
-import { recoverySeed } from "../../../src/office/access/shared/recovery-key.ts";
-import { answerRecord, greetingRecord } from "../../../src/trust/joining/join-messages.ts";
-import { signPermit } from "../../../src/trust/members/credential.ts";
-import { decodeJoinCode, encodeJoinCode } from "../../../src/trust/members/join-code.ts";
-import { permitRecord } from "../../../src/trust/members/tables.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import type { RecordCodec } from "#base/bytes/tlv";
+import { recoverySeed } from "#office/access/shared/recovery-key";
+import { answerRecord, greetingRecord } from "#trust/joining/join-messages";
+import { signPermit } from "#trust/members/credential";
+import { decodeJoinCode, encodeJoinCode } from "#trust/members/join-code";
+import { permitRecord } from "#trust/members/tables";
 import { type FuzzTarget, hold } from "./target.ts";
 import { CREDENTIAL, MEMBER, ROOT } from "./targets-wire.ts";
 

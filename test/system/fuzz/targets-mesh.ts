@@ -1,40 +1,32 @@
-import {
-  bytes,
-  many,
-  optional,
-  type RecordOf,
-  record,
-  text,
-  uint,
-} from "../../../src/base/bytes/tlv.ts";
-import { addressOf, nodeIdOfKey } from "../../../src/base/id.ts";
-import { SeededRandom } from "../../../src/base/random.ts";
-import { workingPeriod } from "../../../src/base/time/week.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { portsWith } from "../../../src/mesh/key-rules.ts";
-import { FRAME_BYTES_MAX } from "../../../src/mesh/links/port.ts";
-import { Persistence } from "../../../src/mesh/persistence.ts";
-import { createFrameCodec } from "../../../src/mesh/protocol/overlay/codec.ts";
-import { Overlay } from "../../../src/mesh/protocol/overlay/overlay.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
-import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
-import { INCARNATION_KEY } from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import { Replica } from "../../../src/mesh/protocol/replica/replica.ts";
-import { TableSet } from "../../../src/mesh/tables/table-set.ts";
-import { hostViews } from "../../../src/office/network/host-views.ts";
-import { ownersByMac } from "../../../src/office/network/owners.ts";
-import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
-import { nodeViews } from "../../../src/office/nodes/nodes.ts";
-import { agreedWallMs } from "../../../src/office/nodes/office-clock.ts";
-import { nodeDocument } from "../../../src/office/nodes/schemas.ts";
-import { personDocuments } from "../../../src/office/people/presence.ts";
-import { roomRules } from "../../../src/office/rooms/chosen-sensors.ts";
-import { readingMetrics } from "../../../src/office/rooms/metrics.ts";
-import { occupancies } from "../../../src/office/rooms/occupancy.ts";
-import { roomViews } from "../../../src/office/rooms/rooms.ts";
-import { roomDocument } from "../../../src/office/rooms/schemas.ts";
-import { targetViews } from "../../../src/office/rooms/targets.ts";
-import { officeWeek } from "../../../src/office/settings/week.ts";
+import { bytes, many, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
+import { addressOf, nodeIdOfKey } from "#base/id";
+import { SeededRandom } from "#base/random";
+import { workingPeriod } from "#base/time/week";
+import { tables } from "#daemon/features";
+import { portsWith } from "#mesh/key-rules";
+import { FRAME_BYTES_MAX } from "#mesh/links/port";
+import { Persistence } from "#mesh/persistence";
+import { createFrameCodec } from "#mesh/protocol/overlay/codec";
+import { Overlay } from "#mesh/protocol/overlay/overlay";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import { Replica } from "#mesh/protocol/replica/replica";
+import { TableSet } from "#mesh/tables/table-set";
+import { hostViews } from "#office/network/host-views";
+import { ownersByMac } from "#office/network/owners";
+import { arrivalsOf } from "#office/nodes/arrivals";
+import { nodeViews } from "#office/nodes/nodes";
+import { agreedWallMs } from "#office/nodes/office-clock";
+import { nodeDocument } from "#office/nodes/schemas";
+import { personDocuments } from "#office/people/presence";
+import { roomRules } from "#office/rooms/chosen-sensors";
+import { readingMetrics } from "#office/rooms/metrics";
+import { occupancies } from "#office/rooms/occupancy";
+import { roomViews } from "#office/rooms/rooms";
+import { roomDocument } from "#office/rooms/schemas";
+import { targetViews } from "#office/rooms/targets";
+import { officeWeek } from "#office/settings/week";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";

@@ -1,13 +1,10 @@
-import type { LocalNetworks } from "../../../firmware-bridge/src/network/port.ts";
-import { bytes, record } from "../../../src/base/bytes/tlv.ts";
-import { ok } from "../../../src/base/result.ts";
-import { ownSubnets } from "../../../src/office/network/search/own-subnets.ts";
-import {
-  type SearchRules,
-  SubnetSearch,
-} from "../../../src/office/network/search/subnet-search.ts";
-import { type HostRecord, hostTable, subnetTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
+import { bytes, record } from "#base/bytes/tlv";
+import { ok } from "#base/result";
+import type { LocalNetworks } from "#firmware-bridge/network/port";
+import { ownSubnets } from "#office/network/search/own-subnets";
+import { type SearchRules, SubnetSearch } from "#office/network/search/subnet-search";
+import { type HostRecord, hostTable, subnetTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";

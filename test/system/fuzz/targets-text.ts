@@ -1,19 +1,16 @@
 import { decode } from "dns-packet";
-import {
-  JsonLines,
-  readSerialLine,
-} from "../../../firmware-bridge/src/buses/serial/serial-line.ts";
-import { parseIpNeigh } from "../../../firmware-bridge/src/network/ip-neigh.ts";
-import { isCrossSite, isOwnHost, parseHost } from "../../../src/api/auth/origin-check.ts";
-import { fromUtf8 } from "../../../src/base/bytes/bytes.ts";
-import { canonicalAddress } from "../../../src/base/ip.ts";
-import { KIND_NAMES } from "../../../src/base/readings/kind.ts";
-import { checkConfig } from "../../../src/config/check.ts";
-import { makeHarmless } from "../../../src/mesh/discovery/packet-check.ts";
-import { advertisedNodesIn } from "../../../src/mesh/discovery/records.ts";
-import type { IncomingPacket } from "../../../src/mesh/discovery/socket.ts";
-import { INTENT_NAMES } from "../../../src/office/ask/intent.ts";
-import { Parser } from "../../../src/office/ask/reading/parse.ts";
+import { isCrossSite, isOwnHost, parseHost } from "#api/auth/origin-check";
+import { fromUtf8 } from "#base/bytes/bytes";
+import { canonicalAddress } from "#base/ip";
+import { KIND_NAMES } from "#base/readings/kind";
+import { checkConfig } from "#config/check";
+import { JsonLines, readSerialLine } from "#firmware-bridge/buses/serial/serial-line";
+import { parseIpNeigh } from "#firmware-bridge/network/ip-neigh";
+import { makeHarmless } from "#mesh/discovery/packet-check";
+import { advertisedNodesIn } from "#mesh/discovery/records";
+import type { IncomingPacket } from "#mesh/discovery/socket";
+import { INTENT_NAMES } from "#office/ask/intent";
+import { Parser } from "#office/ask/reading/parse";
 import { createParts, TAG, V4 } from "../../mesh/discovery/discovery-bench.ts";
 import { OFFICE } from "../../office/ask/office.ts";
 import { type FuzzTarget, hold } from "./target.ts";

@@ -1,24 +1,18 @@
-import { equalBytes, utf8 } from "../../../src/base/bytes/bytes.ts";
-import {
-  type Address,
-  addressOf,
-  nodeIdOfKey,
-  parseAddress,
-  parseNodeId,
-} from "../../../src/base/id.ts";
-import type { Pipe } from "../../../src/mesh/links/peer-connection.ts";
-import { PeerConnection } from "../../../src/mesh/links/peer-connection.ts";
-import { createFrameCodec } from "../../../src/mesh/protocol/overlay/codec.ts";
-import { createEntryCodec, IdentityTable } from "../../../src/mesh/protocol/replica/entry-codec.ts";
+import { equalBytes, utf8 } from "#base/bytes/bytes";
+import { type Address, addressOf, nodeIdOfKey, parseAddress, parseNodeId } from "#base/id";
+import type { Pipe } from "#mesh/links/peer-connection";
+import { PeerConnection } from "#mesh/links/peer-connection";
+import { createFrameCodec } from "#mesh/protocol/overlay/codec";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import {
   decodeIncarnationStart,
   encodeIncarnationStart,
-} from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import { identityFromPem } from "../../../src/trust/keys/identity.ts";
-import { officeKey } from "../../../src/trust/keys/office-key.ts";
-import { firstCredential } from "../../../src/trust/members/credential.ts";
-import { encodeHello, judgeHello } from "../../../src/trust/members/hello.ts";
-import { Mesh } from "../../../src/trust/members/membership.ts";
+} from "#mesh/protocol/replica/incarnation-start";
+import { identityFromPem } from "#trust/keys/identity";
+import { officeKey } from "#trust/keys/office-key";
+import { firstCredential } from "#trust/members/credential";
+import { encodeHello, judgeHello } from "#trust/members/hello";
+import { Mesh } from "#trust/members/membership";
 import { type FuzzTarget, hold } from "./target.ts";
 
 const table = new IdentityTable();

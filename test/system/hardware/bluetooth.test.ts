@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { deviceChange } from "../../../src/office/devices/changes.ts";
-import type { FoundDocument } from "../../../src/office/devices/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
-import type { RoomDocument } from "../../../src/office/rooms/schemas.ts";
+import { deviceChange } from "#office/devices/changes";
+import type { FoundDocument } from "#office/devices/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { BluetoothChip, type Sender } from "./bluetooth-chip.ts";
 import { HostNode } from "./host-node.ts";
 import { Machine, type MachineFiles } from "./machine.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Change } from "../../../src/base/change.ts";
-import type { DeviceSettings } from "../../../src/office/devices/schemas.ts";
+import type { Change } from "#base/change";
+import type { DeviceSettings } from "#office/devices/schemas";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { type BoundProcess, endProcess, spawnBound } from "./bound-process.ts";

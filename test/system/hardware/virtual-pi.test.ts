@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test, { type TestContext } from "node:test";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import { calibrated, deviceChange, removalChanges } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument, FoundDocument } from "../../../src/office/devices/schemas.ts";
-import type { MeshDocument, NodeDocument } from "../../../src/office/nodes/schemas.ts";
-import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
-import type { SelfDocument } from "../../../src/office/status/schemas.ts";
+import type { Kind } from "#base/readings/kind";
+import { calibrated, deviceChange, removalChanges } from "#office/devices/changes";
+import type { DeviceDocument, FoundDocument } from "#office/devices/schemas";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import type { SelfDocument } from "#office/status/schemas";
 import { devicesOf } from "../../support/devices.ts";
 import { EXAMPLE, Header, humidityOf } from "./header.ts";
 import { HostNode } from "./host-node.ts";

@@ -1,7 +1,7 @@
 import { WebSocket } from "ws";
-import type { Kind } from "../../../src/base/readings/kind.ts";
-import type { LiveMessage } from "../../../src/dashboard/connection/live-messages.ts";
-import type { RoomDocument, RoomReadingDocument } from "../../../src/office/rooms/schemas.ts";
+import type { Kind } from "#base/readings/kind";
+import type { LiveMessage } from "#dashboard/connection/live-messages";
+import type { RoomDocument, RoomReadingDocument } from "#office/rooms/schemas";
 
 const POLL_MS = 100;
 

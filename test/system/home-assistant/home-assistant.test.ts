@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { WEEKDAYS } from "../../../src/base/time/week.ts";
-import { roomChange } from "../../../src/office/rooms/changes.ts";
-import type { ThermostatDocument } from "../../../src/office/thermostats/schemas.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { WEEKDAYS } from "#base/time/week";
+import { roomChange } from "#office/rooms/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { Mosquitto } from "../../integrations/mosquitto.ts";
 import type { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";

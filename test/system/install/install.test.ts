@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { becomeOwner } from "../../../src/api/client/access.ts";
-import { removalChanges } from "../../../src/office/devices/changes.ts";
-import type { DeviceDocument } from "../../../src/office/devices/schemas.ts";
+import { becomeOwner } from "#api/client/access";
+import { removalChanges } from "#office/devices/changes";
+import type { DeviceDocument } from "#office/devices/schemas";
 import { KeyHolder, OLIVIA } from "../../support/administrator.ts";
 import { devicesOf } from "../../support/devices.ts";
 import { freePort } from "../hardware/machine.ts";

@@ -1,4 +1,4 @@
-import type { HealthDocument, SelfDocument } from "../../../src/office/status/schemas.ts";
+import type { HealthDocument, SelfDocument } from "#office/status/schemas";
 import type { Outcome } from "../hardware/guest/orders.ts";
 import { Machine, type MachineFiles } from "../hardware/machine.ts";
 import { get, until } from "../hardware/watching.ts";

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
-import { newKey } from "../../../src/api/client/keys.ts";
+import { newKey } from "#api/client/keys";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";

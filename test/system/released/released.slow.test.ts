@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { chmodSync, cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
-import type { HistoryDocument } from "../../../src/office/history/schemas.ts";
+import { HOUR_MS } from "#base/time/time";
+import type { HistoryDocument } from "#office/history/schemas";
 import { folder, run } from "../../support/cli-harness.ts";
 import { HOUR_START_MS, OWNER, RELEASES, savedPi } from "./saved-pi.ts";
 

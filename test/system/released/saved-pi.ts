@@ -1,6 +1,6 @@
 // The Pi whose data folder is kept for each release. Its keys belong to no real office.
 import { fileURLToPath } from "node:url";
-import type { Millis } from "../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 import { freePorts, NodeProcess } from "../../support/node-process.ts";
 
 /** The folder with one data folder for each release. */

@@ -1,7 +1,7 @@
 // An office without releases: Pis take the package from each other.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { packageLine } from "../../../src/trust/members/changes.ts";
+import { packageLine } from "#trust/members/changes";
 import { type Container, FILES } from "./container.ts";
 import {
   freshPi,

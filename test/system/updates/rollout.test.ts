@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
-import { updateChange } from "../../../src/office/updates/changes.ts";
-import type { UpdatesDocument } from "../../../src/office/updates/schemas.ts";
-import { releaseLine } from "../../../src/trust/members/changes.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { updateChange } from "#office/updates/changes";
+import type { UpdatesDocument } from "#office/updates/schemas";
+import { releaseLine } from "#trust/members/changes";
 import { devicesOf } from "../../support/devices.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";

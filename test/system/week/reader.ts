@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Browser, Page } from "playwright-core";
-import type { ReportDocument } from "../../../src/office/report/schemas.ts";
+import type { ReportDocument } from "#office/report/schemas";
 import { screenshot } from "../../dashboard/chromium.ts";
 import { KEY_MS_MAX } from "../../dashboard/sign-in.ts";
 import { Cli, type Ended } from "../../support/cli-harness.ts";

@@ -2,9 +2,9 @@ import { subscribe } from "node:diagnostics_channel";
 import { type ClientRequest, ServerResponse } from "node:http";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { systemTimers } from "../../../src/base/time/timers.ts";
-import { DEFAULT_PARAMETERS } from "../../../src/mesh/protocol/overlay/parameters.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { systemTimers } from "#base/time/timers";
+import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
 
 const DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "next Mon"] as const;
 export type Moment = `${(typeof DAYS)[number]} ${number}:${number}`;

@@ -3,7 +3,7 @@
 // With WATERCOOLER_SHOTS=FOLDER, it saves a picture of each page.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS, MINUTE_MS } from "../../../src/base/time/time.ts";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { card, launch, skip } from "../../dashboard/chromium.ts";
 import { removePi } from "../../dashboard/remove-pi.ts";
 import { sendPassword, signedIn, signIn } from "../../dashboard/sign-in.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MINUTE_MS, SECOND_MS } from "../../../src/base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { until } from "../../support/until.ts";
 import { Machine, type MachineFiles } from "../hardware/machine.ts";
 

@@ -3,40 +3,24 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import fc from "fast-check";
-import {
-  AccessError,
-  addAdministrator,
-  change,
-  makeLink,
-  type Session,
-} from "../../../src/api/client/access.ts";
-import { sendChanges } from "../../../src/api/client/changes.ts";
-import type { Key } from "../../../src/api/client/keys.ts";
-import {
-  nameOwner,
-  previewLeaving,
-  removeAdministrator,
-  removeLink,
-} from "../../../src/api/client/leaving.ts";
-import { AHEAD_MS_MAX, type SignedChange } from "../../../src/base/change.ts";
-import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../src/base/time/time.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { Refused } from "../../../src/feature/operation.ts";
-import { administrator } from "../../../src/feature/writers.ts";
-import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
-import { signHere } from "../../../src/office/access/changes.ts";
-import { phoneTable } from "../../../src/office/network/tables.ts";
-import { phoneChange } from "../../../src/office/people/changes.ts";
-import {
-  codeRevocation,
-  type LeftOut,
-  newJoinCode,
-  removal,
-} from "../../../src/trust/members/changes.ts";
-import { firstCredential, signPermit } from "../../../src/trust/members/credential.ts";
-import { decodeJoinCode, seedOf } from "../../../src/trust/members/join-code.ts";
-import { DOUBT_MS } from "../../../src/trust/members/members.ts";
-import type { MemberDocument } from "../../../src/trust/members/schemas.ts";
+import { AccessError, addAdministrator, change, makeLink, type Session } from "#api/client/access";
+import { sendChanges } from "#api/client/changes";
+import type { Key } from "#api/client/keys";
+import { nameOwner, previewLeaving, removeAdministrator, removeLink } from "#api/client/leaving";
+import { AHEAD_MS_MAX, type SignedChange } from "#base/change";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { tables } from "#daemon/features";
+import { Refused } from "#feature/operation";
+import { administrator } from "#feature/writers";
+import { encodeSigned } from "#mesh/tables/register-write";
+import { signHere } from "#office/access/changes";
+import { phoneTable } from "#office/network/tables";
+import { phoneChange } from "#office/people/changes";
+import { codeRevocation, type LeftOut, newJoinCode, removal } from "#trust/members/changes";
+import { firstCredential, signPermit } from "#trust/members/credential";
+import { decodeJoinCode, seedOf } from "#trust/members/join-code";
+import { DOUBT_MS } from "#trust/members/members";
+import type { MemberDocument } from "#trust/members/schemas";
 import { HistoryOffice, type HistoryPi, keyOf } from "./office.ts";
 import {
   codeSubject,

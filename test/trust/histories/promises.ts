@@ -1,12 +1,12 @@
 // Notes what happens in a history, and checks the promises about access at its end.
 import assert from "node:assert/strict";
 import { base64urlnopad } from "@scure/base";
-import type { Key } from "../../../src/api/client/keys.ts";
-import type { NodeId } from "../../../src/base/id.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { administrator } from "../../../src/feature/writers.ts";
-import { settingsTable } from "../../../src/office/settings/tables.ts";
-import { signPermit } from "../../../src/trust/members/credential.ts";
+import type { Key } from "#api/client/keys";
+import type { NodeId } from "#base/id";
+import { tables } from "#daemon/features";
+import { administrator } from "#feature/writers";
+import { settingsTable } from "#office/settings/tables";
+import { signPermit } from "#trust/members/credential";
 import { type HistoryPi, keyOf } from "./office.ts";
 import { SETTINGS } from "./steps.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
-import type { JoinCodeDocument } from "../../../src/trust/members/schemas.ts";
+import { HOUR_MS } from "#base/time/time";
+import type { AlertDocument } from "#office/alerts/schemas";
+import type { NodeDocument } from "#office/nodes/schemas";
+import type { JoinCodeDocument } from "#trust/members/schemas";
 import { fakeTimeMissing, type Host, Lan, lanMissing } from "../../support/lan.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";

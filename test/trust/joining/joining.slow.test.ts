@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import type { AccessDocument } from "../../../src/office/access/schemas.ts";
-import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
-import { encodeJoinCode } from "../../../src/trust/members/join-code.ts";
-import type { JoinCodeDocument } from "../../../src/trust/members/schemas.ts";
+import type { AccessDocument } from "#office/access/schemas";
+import type { MeshDocument } from "#office/nodes/schemas";
+import { encodeJoinCode } from "#trust/members/join-code";
+import type { JoinCodeDocument } from "#trust/members/schemas";
 import { administratorOf, OLIVIA } from "../../support/administrator.ts";
 import { assertFailed, run } from "../../support/cli-harness.ts";
 import { freePorts, type NodeProcess } from "../../support/node-process.ts";

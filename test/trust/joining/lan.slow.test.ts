@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { NodeDocument } from "../../../src/office/nodes/schemas.ts";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { type Host, ip, Lan, lanMissing } from "../../support/lan.ts";
 import { until } from "../../support/until.ts";
 

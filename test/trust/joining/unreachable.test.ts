@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { silentLog } from "../../../src/base/log.ts";
-import { checkConfig } from "../../../src/config/check.ts";
-import { completeConfig } from "../../../src/config/config.ts";
-import { joinOffice } from "../../../src/daemon/join.ts";
-import { encodeJoinCode } from "../../../src/trust/members/join-code.ts";
+import { silentLog } from "#base/log";
+import { checkConfig } from "#config/check";
+import { completeConfig } from "#config/config";
+import { joinOffice } from "#daemon/join";
+import { encodeJoinCode } from "#trust/members/join-code";
 
 /** Returns the error of a join on a clock that gains 4 s with each look at it. */
 async function failedJoin(context: TestContext, address: string | undefined): Promise<string> {

@@ -15,14 +15,10 @@ import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { loadOrMintCertificate } from "../../../src/trust/keys/certificate.ts";
-import {
-  createSecret,
-  type Identity,
-  loadOrCreateIdentity,
-} from "../../../src/trust/keys/identity.ts";
-import { makeFolder } from "../../../src/trust/keys/make-folder.ts";
-import { membershipPath, readMembership } from "../../../src/trust/members/membership-file.ts";
+import { loadOrMintCertificate } from "#trust/keys/certificate";
+import { createSecret, type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
+import { makeFolder } from "#trust/keys/make-folder";
+import { membershipPath, readMembership } from "#trust/members/membership-file";
 
 const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const MINT = at("../../../src/trust/keys/mint-certificate.js");

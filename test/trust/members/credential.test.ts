@@ -1,17 +1,17 @@
 // A hacked member builds credentials by hand. Each has one wrong part.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { signChange } from "../../../src/api/client/changes.ts";
-import { bytes, many, record } from "../../../src/base/bytes/tlv.ts";
-import type { Signer } from "../../../src/base/change.ts";
-import { CREDENTIAL_BYTES_MAX } from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import { encodeSigned, orderRecord } from "../../../src/mesh/tables/register-write.ts";
+import { signChange } from "#api/client/changes";
+import { bytes, many, record } from "#base/bytes/tlv";
+import type { Signer } from "#base/change";
+import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
+import { encodeSigned, orderRecord } from "#mesh/tables/register-write";
 import {
   firstCredential,
   issueCredential,
   readCredential,
   signPermit,
-} from "../../../src/trust/members/credential.ts";
+} from "#trust/members/credential";
 import { simHash, simSigner, simTrust } from "../../simulator/trust.ts";
 import { Site, simSigning } from "../../support/office-site.ts";
 

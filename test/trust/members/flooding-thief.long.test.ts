@@ -6,22 +6,19 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import type WebSocket from "ws";
-import { addressOf } from "../../../src/base/id.ts";
-import { LINKS_MAX } from "../../../src/mesh/driver.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import {
-  encodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import type { AlertDocument } from "../../../src/office/alerts/schemas.ts";
-import { toSample } from "../../../src/office/devices/stored-readings.ts";
-import { sampleTable } from "../../../src/office/devices/tables.ts";
-import type { MeshDocument } from "../../../src/office/nodes/schemas.ts";
-import { nodeTable } from "../../../src/office/nodes/tables.ts";
-import type { ReadingDocument } from "../../../src/office/rooms/schemas.ts";
-import { generateKeyPem, identityFromPem } from "../../../src/trust/keys/identity.ts";
-import { issueCredential, signPermit } from "../../../src/trust/members/credential.ts";
-import { readMembership } from "../../../src/trust/members/membership-file.ts";
+import { addressOf } from "#base/id";
+import { LINKS_MAX } from "#mesh/driver";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { toSample } from "#office/devices/stored-readings";
+import { sampleTable } from "#office/devices/tables";
+import type { MeshDocument } from "#office/nodes/schemas";
+import { nodeTable } from "#office/nodes/tables";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import { generateKeyPem, identityFromPem } from "#trust/keys/identity";
+import { issueCredential, signPermit } from "#trust/members/credential";
+import { readMembership } from "#trust/members/membership-file";
 import { credentialsFor } from "../../mesh/links/link-certificates.ts";
 import { MeshMember } from "../../support/mesh-member.ts";
 import type { NodeProcess } from "../../support/node-process.ts";

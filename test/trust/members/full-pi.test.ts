@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SURPLUS_MEMBERS } from "../../../src/mesh/protocol/replica/capacity.ts";
-import { issueCredential, signPermit } from "../../../src/trust/members/credential.ts";
+import { SURPLUS_MEMBERS } from "#mesh/protocol/replica/capacity";
+import { issueCredential, signPermit } from "#trust/members/credential";
 import { meet, newIdentity, TrustedPi } from "../trusted-pi.ts";
 
 test("full Pis that dropped different keys of a thief agree again after his removal", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { nodeIdOfKey } from "../../../src/base/id.ts";
-import { WIRE_VERSION } from "../../../src/mesh/protocol/overlay/codec.ts";
-import { encodeHello, judgeHello } from "../../../src/trust/members/hello.ts";
+import { nodeIdOfKey } from "#base/id";
+import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
+import { encodeHello, judgeHello } from "#trust/members/hello";
 
 const mesh = { id: nodeIdOfKey(new Uint8Array(32).fill(1)), admits: () => true };
 const peer = nodeIdOfKey(new Uint8Array(32).fill(2));

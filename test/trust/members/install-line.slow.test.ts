@@ -6,7 +6,7 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, join } from "node:path";
 import test from "node:test";
-import { DOWNLOADS_BURST_MAX } from "../../../src/trust/members/kept-package.ts";
+import { DOWNLOADS_BURST_MAX } from "#trust/members/kept-package";
 import {
   keepPackage,
   skipWithoutDpkg as skip,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { newKey } from "../../../src/api/client/keys.ts";
-import { packageLine, releaseLine } from "../../../src/trust/members/changes.ts";
-import { installerDocument } from "../../../src/trust/members/installer.ts";
+import { newKey } from "#api/client/keys";
+import { packageLine, releaseLine } from "#trust/members/changes";
+import { installerDocument } from "#trust/members/installer";
 
 const RELEASE = "https://example.com/watercooler";
 const FILE = { name: "watercooler_0.3.0+202612290512_arm64.deb", sha256: "a".repeat(64) };

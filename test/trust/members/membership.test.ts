@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { toHex } from "../../../src/base/bytes/bytes.ts";
-import { isRemoval, removalsAgain } from "../../../src/base/change.ts";
-import { err } from "../../../src/base/result.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { arrivalsOf } from "../../../src/office/nodes/arrivals.ts";
-import type { Identity } from "../../../src/trust/keys/identity.ts";
-import { codeRevocation, endingChange } from "../../../src/trust/members/changes.ts";
-import { signPermit } from "../../../src/trust/members/credential.ts";
-import { DOUBT_MS } from "../../../src/trust/members/members.ts";
-import { admittedTable } from "../../../src/trust/members/tables.ts";
+import { toHex } from "#base/bytes/bytes";
+import { isRemoval, removalsAgain } from "#base/change";
+import { err } from "#base/result";
+import { tables } from "#daemon/features";
+import { arrivalsOf } from "#office/nodes/arrivals";
+import type { Identity } from "#trust/keys/identity";
+import { codeRevocation, endingChange } from "#trust/members/changes";
+import { signPermit } from "#trust/members/credential";
+import { DOUBT_MS } from "#trust/members/members";
+import { admittedTable } from "#trust/members/tables";
 import { sentencesOf } from "../../support/problems.ts";
 import { meet, newIdentity, smuggle, TrustedPi } from "../trusted-pi.ts";
 

@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { addressOf, type NodeId } from "../../../src/base/id.ts";
-import type { Entry } from "../../../src/mesh/protocol/replica/entry.ts";
-import {
-  encodeIncarnationStart,
-  INCARNATION_KEY,
-} from "../../../src/mesh/protocol/replica/incarnation-start.ts";
-import type { MeshDocument, NodeDocument } from "../../../src/office/nodes/schemas.ts";
-import { nodeTable } from "../../../src/office/nodes/tables.ts";
-import { generateKeyPem, identityFromPem } from "../../../src/trust/keys/identity.ts";
+import { addressOf, type NodeId } from "#base/id";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
+import { nodeTable } from "#office/nodes/tables";
+import { generateKeyPem, identityFromPem } from "#trust/keys/identity";
 import { MeshMember } from "../../support/mesh-member.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";

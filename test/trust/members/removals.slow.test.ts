@@ -3,24 +3,15 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import test from "node:test";
 import { base64urlnopad } from "@scure/base";
-import { signChange } from "../../../src/api/client/changes.ts";
-import {
-  type Change,
-  linkRevocation,
-  removalsAgain,
-  withRevocations,
-} from "../../../src/base/change.ts";
-import { HOUR_MS } from "../../../src/base/time/time.ts";
-import { tables } from "../../../src/daemon/features.ts";
-import { linkTable } from "../../../src/feature/writers.ts";
-import {
-  encodeSigned,
-  JSON_BYTES_MAX,
-  writeRecord,
-} from "../../../src/mesh/tables/register-write.ts";
-import { toPublished } from "../../../src/office/history/exchange/publisher.ts";
-import { historyTable } from "../../../src/office/history/tables.ts";
-import type { Identity } from "../../../src/trust/keys/identity.ts";
+import { signChange } from "#api/client/changes";
+import { type Change, linkRevocation, removalsAgain, withRevocations } from "#base/change";
+import { HOUR_MS } from "#base/time/time";
+import { tables } from "#daemon/features";
+import { linkTable } from "#feature/writers";
+import { encodeSigned, JSON_BYTES_MAX, writeRecord } from "#mesh/tables/register-write";
+import { toPublished } from "#office/history/exchange/publisher";
+import { historyTable } from "#office/history/tables";
+import type { Identity } from "#trust/keys/identity";
 import {
   codeRevocation,
   endingChange,
@@ -29,9 +20,9 @@ import {
   removal,
   removeLeftOut,
   stolenAmong,
-} from "../../../src/trust/members/changes.ts";
-import { endingWith, STAYING_MAX } from "../../../src/trust/members/ending.ts";
-import { DOUBT_MS } from "../../../src/trust/members/members.ts";
+} from "#trust/members/changes";
+import { endingWith, STAYING_MAX } from "#trust/members/ending";
+import { DOUBT_MS } from "#trust/members/members";
 import { sentencesOf } from "../../support/problems.ts";
 import { meet, newIdentity, smuggle, TrustedPi } from "../trusted-pi.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { toHex, utf8 } from "../../../src/base/bytes/bytes.ts";
-import { tables } from "../../../src/daemon/features.ts";
+import { toHex, utf8 } from "#base/bytes/bytes";
+import { tables } from "#daemon/features";
 import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 

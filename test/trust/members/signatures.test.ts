@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import test from "node:test";
-import { signChange } from "../../../src/api/client/changes.ts";
-import { linkTable } from "../../../src/feature/writers.ts";
-import { encodeSigned } from "../../../src/mesh/tables/register-write.ts";
+import { signChange } from "#api/client/changes";
+import { linkTable } from "#feature/writers";
+import { encodeSigned } from "#mesh/tables/register-write";
 import { newIdentity, TrustedPi } from "../trusted-pi.ts";
 
 test("a change counts only with the signature of its signer, for its value and office", () => {

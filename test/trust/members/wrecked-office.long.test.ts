@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { newKey } from "../../../src/api/client/keys.ts";
-import { endingChange } from "../../../src/trust/members/changes.ts";
-import type { MemberDocument } from "../../../src/trust/members/schemas.ts";
+import { newKey } from "#api/client/keys";
+import { endingChange } from "#trust/members/changes";
+import type { MemberDocument } from "#trust/members/schemas";
 import { KeyHolder, OLIVIA } from "../../support/administrator.ts";
 import { run } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";

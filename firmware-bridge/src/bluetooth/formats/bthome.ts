@@ -1,6 +1,6 @@
 // BTHome v2: https://bthome.io/format and https://bthome.io/encryption
 import { createDecipheriv } from "node:crypto";
-import type { Kind } from "../../../../src/base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import type { Measurement } from "../../sensors/polled-sensor.ts";
 import { type Decoder, dataOf } from "./format.ts";
 

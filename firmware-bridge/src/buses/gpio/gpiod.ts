@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { SECOND_MS } from "../../../../src/base/time/time.ts";
+import { SECOND_MS } from "#base/time/time";
 import { runTool, ToolMissing } from "../../run-tool.ts";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
 import { startGuard } from "./line-guard.ts";

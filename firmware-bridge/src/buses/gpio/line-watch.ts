@@ -1,6 +1,6 @@
-import { jittered } from "../../../../src/base/random.ts";
-import { messageOf } from "../../../../src/base/time/deadline.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { jittered } from "#base/random";
+import { messageOf } from "#base/time/deadline";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { HealthWatch } from "../../sensors/health-watch.ts";
 import {
   PORT_PATIENCE_MS,

@@ -1,6 +1,6 @@
-import { pause } from "../../../../src/base/time/deadline.ts";
-import type { Clock, Millis } from "../../../../src/base/time/time.ts";
-import type { Timers } from "../../../../src/base/time/timers.ts";
+import { pause } from "#base/time/deadline";
+import type { Clock, Millis } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { PolledDriver } from "../../sensors/polled-sensor.ts";
 import type { I2cBus } from "./port.ts";
 

@@ -1,7 +1,7 @@
-import { withDeadline } from "../../../../src/base/time/deadline.ts";
-import type { Millis } from "../../../../src/base/time/time.ts";
-import { SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { Timers } from "../../../../src/base/time/timers.ts";
+import { withDeadline } from "#base/time/deadline";
+import type { Millis } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { BlockingBudget } from "../blocking-budget.ts";
 import { hexOf, type I2cBus } from "./port.ts";
 

@@ -1,15 +1,10 @@
 import * as v from "valibot";
-import { fromUtf8 } from "../../../../src/base/bytes/bytes.ts";
-import type { Kind } from "../../../../src/base/readings/kind.ts";
-import {
-  fitsKind,
-  measurementSchema,
-  VALUE_RULE,
-  valueAndAge,
-} from "../../../../src/base/readings/measurement.ts";
-import { type Passage, passageCounts } from "../../../../src/base/readings/passage.ts";
-import { isName } from "../../../../src/base/readings/reading.ts";
-import type { Millis } from "../../../../src/base/time/time.ts";
+import { fromUtf8 } from "#base/bytes/bytes";
+import type { Kind } from "#base/readings/kind";
+import { fitsKind, measurementSchema, VALUE_RULE, valueAndAge } from "#base/readings/measurement";
+import { type Passage, passageCounts } from "#base/readings/passage";
+import { isName } from "#base/readings/reading";
+import type { Millis } from "#base/time/time";
 
 /** The content of one line from a microcontroller. */
 export type SerialLine =

@@ -1,7 +1,7 @@
 import { readSync } from "node:fs";
 import { access, constants } from "node:fs/promises";
 import type { SerialPort } from "serialport";
-import { messageOf } from "../../../../src/base/time/deadline.ts";
+import { messageOf } from "#base/time/deadline";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
 
 type Port = Awaited<ReturnType<typeof SerialPort.binding.open>>;

@@ -1,5 +1,5 @@
 import { dirname } from "node:path/posix";
-import { isPlausible, KIND_NAMES, KINDS, type Kind } from "../../../../src/base/readings/kind.ts";
+import { isPlausible, KIND_NAMES, KINDS, type Kind } from "#base/readings/kind";
 import type { SensorFiles } from "./port.ts";
 
 /** A value that a kernel driver measures. */

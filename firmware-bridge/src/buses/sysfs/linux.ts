@@ -1,7 +1,7 @@
 import { readdir, readFile, realpath } from "node:fs/promises";
-import { withDeadline } from "../../../../src/base/time/deadline.ts";
-import { SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { Timers } from "../../../../src/base/time/timers.ts";
+import { withDeadline } from "#base/time/deadline";
+import { SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import { BlockingBudget } from "../blocking-budget.ts";
 import type { SensorFiles } from "./port.ts";
 

@@ -1,6 +1,6 @@
-import type { Kind } from "../../../../src/base/readings/kind.ts";
-import { pause } from "../../../../src/base/time/deadline.ts";
-import type { Clock, Millis } from "../../../../src/base/time/time.ts";
+import type { Kind } from "#base/readings/kind";
+import { pause } from "#base/time/deadline";
+import type { Clock, Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";

@@ -1,7 +1,7 @@
 import type BME280 from "bme280-sensor";
 import type { PackageBus } from "bme280-sensor";
-import { pause } from "../../../../src/base/time/deadline.ts";
-import type { Millis } from "../../../../src/base/time/time.ts";
+import { pause } from "#base/time/deadline";
+import type { Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus } from "../../buses/i2c/port.ts";
 import { nativeModule } from "../../buses/native-module.ts";

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { KIND_NAMES } from "../../../../src/base/readings/kind.ts";
-import { suchAs } from "../../../../src/base/settings/mistake.ts";
+import { KIND_NAMES } from "#base/readings/kind";
+import { suchAs } from "#base/settings/mistake";
 import {
   between,
   duration,
@@ -11,7 +11,7 @@ import {
   text,
   whole,
   withDefault,
-} from "../../../../src/base/settings/schema-values.ts";
+} from "#base/settings/schema-values";
 import { bluetoothPlatform } from "../../bluetooth/platform.ts";
 import { discoverySettings, findableSensor } from "../../mqtt/settings.ts";
 import { WIFI_SENSORS } from "../../wifi/platforms.ts";

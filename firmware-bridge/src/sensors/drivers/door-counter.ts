@@ -1,6 +1,6 @@
-import type { Passage, PassageDirection } from "../../../../src/base/readings/passage.ts";
-import type { Reading } from "../../../../src/base/readings/reading.ts";
-import type { Millis } from "../../../../src/base/time/time.ts";
+import type { Passage, PassageDirection } from "#base/readings/passage";
+import type { Reading } from "#base/readings/reading";
+import type { Millis } from "#base/time/time";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
 import { type BaseConfig, type Sensor, type SensorHealth, toReading } from "../sensor.ts";
 

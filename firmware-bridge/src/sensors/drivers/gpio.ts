@@ -1,5 +1,5 @@
-import type { Reading } from "../../../../src/base/readings/reading.ts";
-import type { Millis } from "../../../../src/base/time/time.ts";
+import type { Reading } from "#base/readings/reading";
+import type { Millis } from "#base/time/time";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
 import { createFilterChain, type FilterChain } from "../filters/filters.ts";
 import { type BaseConfig, type Sensor, type SensorHealth, toReading } from "../sensor.ts";

@@ -1,5 +1,5 @@
-import { pause } from "../../../../src/base/time/deadline.ts";
-import type { Millis } from "../../../../src/base/time/time.ts";
+import { pause } from "#base/time/deadline";
+import type { Millis } from "#base/time/time";
 import {
   answersWithWord,
   type I2cAccess,

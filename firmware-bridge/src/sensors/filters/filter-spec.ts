@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import type { Kind } from "../../../../src/base/readings/kind.ts";
-import { suchAs } from "../../../../src/base/settings/mistake.ts";
+import type { Kind } from "#base/readings/kind";
+import { suchAs } from "#base/settings/mistake";
 import {
   durationText,
   flag,
@@ -10,9 +10,9 @@ import {
   timerDuration,
   toMillis,
   whole,
-} from "../../../../src/base/settings/schema-values.ts";
-import { nearest } from "../../../../src/base/text/nearest.ts";
-import { MINUTE_MS, type Millis } from "../../../../src/base/time/time.ts";
+} from "#base/settings/schema-values";
+import { nearest } from "#base/text/nearest";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 
 /** A change by this share (0.05 is 5 %) of the last value, and by at least `min_value`. */
 export interface DeltaShare {

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 import type { DeltaShare } from "./filter-spec.ts";
 
 /** `heartbeat`: nothing was reported for so long that a value is wanted, changed or not. */

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 import { type FilterSpec, heartbeatOf } from "./filter-spec.ts";
 import * as stages from "./filter-stages.ts";
 import { delayed, type FilterStage, settle } from "./filter-stages.ts";

@@ -1,6 +1,6 @@
-import { type Fault, fault } from "../../../../src/base/problems/fault.ts";
-import { isPlausible, KINDS, type Kind, UNITS } from "../../../../src/base/readings/kind.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { type Fault, fault } from "#base/problems/fault";
+import { isPlausible, KINDS, type Kind, UNITS } from "#base/readings/kind";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** Says why no room can have this value. Undefined if one can. */
 export function whyImpossible(kind: Kind, value: number): string | undefined {

@@ -1,7 +1,7 @@
-import { DEVICE_NAME_LENGTH_MAX } from "../../../../src/base/readings/reading.ts";
-import { messageOf, pause } from "../../../../src/base/time/deadline.ts";
-import { SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { Timers } from "../../../../src/base/time/timers.ts";
+import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { messageOf, pause } from "#base/time/deadline";
+import { SECOND_MS } from "#base/time/time";
+import type { Timers } from "#base/time/timers";
 import type { Hardware } from "../../buses/hardware.ts";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus, I2cError } from "../../buses/i2c/port.ts";

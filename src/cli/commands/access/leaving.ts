@@ -5,13 +5,13 @@ import {
   type Left,
   type MadeLink,
   previewLeaving,
-} from "../../../api/client/leaving.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { shortId } from "../../../base/id.ts";
-import { visibleText } from "../../../base/text/visible-text.ts";
-import type { Person } from "../../../feature/writers.ts";
-import { deviceSchema } from "../../../office/devices/schemas.ts";
-import { personKey } from "../../../office/network/shared/person-name.ts";
+} from "#api/client/leaving";
+import { EXIT, ExitError } from "#base/exit";
+import { shortId } from "#base/id";
+import { visibleText } from "#base/text/visible-text";
+import type { Person } from "#feature/writers";
+import { deviceSchema } from "#office/devices/schemas";
+import { personKey } from "#office/network/shared/person-name";
 import type { Cli } from "../../cli.ts";
 import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames } from "../../room-names.ts";

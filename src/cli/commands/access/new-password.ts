@@ -1,9 +1,5 @@
-import {
-  keyOfPassword,
-  PASSWORD_LENGTH_MIN,
-  proposePassword,
-} from "../../../api/client/passwords.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
+import { keyOfPassword, PASSWORD_LENGTH_MIN, proposePassword } from "#api/client/passwords";
+import { EXIT, ExitError } from "#base/exit";
 import { hasKeyboard, readLine } from "../../prompt.ts";
 
 /**
@@ -18,7 +14,7 @@ export async function newPassword(office: string, name: string, whose: "own" | "
 
 async function typedTwice(name: string): Promise<string> {
   const password = await readLine(`New password of ${name}`, "hidden");
-  const { isStrongPassword } = await import("../../../api/client/password-strength.ts");
+  const { isStrongPassword } = await import("#api/client/password-strength");
   if (!isStrongPassword(password, name)) {
     throw new ExitError(
       EXIT.usage,

@@ -1,11 +1,11 @@
 import { Option } from "commander";
-import { confirmRecoveryKey, fetchRecoveryKey } from "../../../api/client/access.ts";
-import { keyOfSeed } from "../../../api/client/keys.ts";
-import { type Leaver, nameOwner } from "../../../api/client/leaving.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { recoveryKeyText, recoverySeed } from "../../../office/access/shared/recovery-key.ts";
-import { personKey } from "../../../office/network/shared/person-name.ts";
-import { keptRootSeed } from "../../../trust/keys/root-key-file.ts";
+import { confirmRecoveryKey, fetchRecoveryKey } from "#api/client/access";
+import { keyOfSeed } from "#api/client/keys";
+import { type Leaver, nameOwner } from "#api/client/leaving";
+import { EXIT, ExitError } from "#base/exit";
+import { recoveryKeyText, recoverySeed } from "#office/access/shared/recovery-key";
+import { personKey } from "#office/network/shared/person-name";
+import { keptRootSeed } from "#trust/keys/root-key-file";
 import type { Cli } from "../../cli.ts";
 import { dataFolders, type NodeApiOptions } from "../../connect.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";

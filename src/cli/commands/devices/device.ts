@@ -1,22 +1,17 @@
 import * as v from "valibot";
-import { deviceSchema } from "../../../../firmware-bridge/src/catalogue.ts";
-import { deviceToAdopt } from "../../../api/client/edits.ts";
-import type { Change } from "../../../base/change.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { mappingOf, type Values, withValue } from "../../../base/settings/values.ts";
-import { roomKey } from "../../../base/text/room-name.ts";
-import { findProblems } from "../../../config/check.ts";
-import { parseText } from "../../../config/yaml-text.ts";
-import {
-  deviceChange,
-  newDeviceId,
-  passwordChange,
-  removalChanges,
-} from "../../../office/devices/changes.ts";
-import type { DeviceSettings } from "../../../office/devices/schemas.ts";
-import { newRoomChanges } from "../../../office/rooms/changes.ts";
-import { roomSchema } from "../../../office/rooms/schemas.ts";
-import { selfSchema } from "../../../office/status/schemas.ts";
+import { deviceToAdopt } from "#api/client/edits";
+import type { Change } from "#base/change";
+import { EXIT, ExitError } from "#base/exit";
+import { mappingOf, type Values, withValue } from "#base/settings/values";
+import { roomKey } from "#base/text/room-name";
+import { findProblems } from "#config/check";
+import { parseText } from "#config/yaml-text";
+import { deviceSchema } from "#firmware-bridge/catalogue";
+import { deviceChange, newDeviceId, passwordChange, removalChanges } from "#office/devices/changes";
+import type { DeviceSettings } from "#office/devices/schemas";
+import { newRoomChanges } from "#office/rooms/changes";
+import { roomSchema } from "#office/rooms/schemas";
+import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";

@@ -1,9 +1,9 @@
 import * as v from "valibot";
-import { deviceToEdit } from "../../../api/client/edits.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { nearest } from "../../../base/text/nearest.ts";
-import { allDeviceSettingsSchema, deviceSchema } from "../../../office/devices/schemas.ts";
-import { nodeSchema } from "../../../office/nodes/schemas.ts";
+import { deviceToEdit } from "#api/client/edits";
+import { EXIT, ExitError } from "#base/exit";
+import { nearest } from "#base/text/nearest";
+import { allDeviceSettingsSchema, deviceSchema } from "#office/devices/schemas";
+import { nodeSchema } from "#office/nodes/schemas";
 import type { Cli } from "../../cli.ts";
 
 export interface Named {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import type { Config } from "../../../config/config.ts";
-import { backupCopiesSchema } from "../../../daemon/backup/schemas.ts";
+import { EXIT, ExitError } from "#base/exit";
+import type { Config } from "#config/config";
+import { backupCopiesSchema } from "#daemon/backup/schemas";
 import type { Cli } from "../../cli.ts";
 import type { NodeClient } from "../../client.ts";
 import { apiClient } from "../../connect.ts";

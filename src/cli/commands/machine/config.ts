@@ -1,5 +1,5 @@
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { withCertificate } from "../../../config/https-certificate.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { withCertificate } from "#config/https-certificate";
 import type { Cli } from "../../cli.ts";
 import { tryLoad } from "../../load-config.ts";
 

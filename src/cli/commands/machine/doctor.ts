@@ -1,9 +1,9 @@
 import * as v from "valibot";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import type { Config } from "../../../config/config.ts";
-import { type Finding, fine } from "../../../doctor/finding.ts";
-import { deviceSchema } from "../../../office/devices/schemas.ts";
-import { healthSchema } from "../../../office/status/schemas.ts";
+import { EXIT, ExitError } from "#base/exit";
+import type { Config } from "#config/config";
+import { type Finding, fine } from "#doctor/finding";
+import { deviceSchema } from "#office/devices/schemas";
+import { healthSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError, type NodeClient } from "../../client.ts";
 import { apiClient, type NodeApiOptions } from "../../connect.ts";

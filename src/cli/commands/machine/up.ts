@@ -1,7 +1,7 @@
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { err } from "../../../base/result.ts";
-import type { Config } from "../../../config/config.ts";
-import { withCertificate } from "../../../config/https-certificate.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { err } from "#base/result";
+import type { Config } from "#config/config";
+import { withCertificate } from "#config/https-certificate";
 import type { Cli } from "../../cli.ts";
 import { load, tryLoad } from "../../load-config.ts";
 import { API_PORT } from "../../node-url.ts";

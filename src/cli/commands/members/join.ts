@@ -1,4 +1,4 @@
-import { EXIT, ExitError } from "../../../base/exit.ts";
+import { EXIT, ExitError } from "#base/exit";
 import type { Cli } from "../../cli.ts";
 import { load, sameNode } from "../../load-config.ts";
 import { type CommandFile, type LocalOptions, localCommand } from "../../options.ts";

@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import * as v from "valibot";
-import { endAfter } from "../../../api/client/access.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { shortId } from "../../../base/id.ts";
-import { distinctName } from "../../../base/text/distinct-name.ts";
-import { visibleText } from "../../../base/text/visible-text.ts";
-import { instant } from "../../../feature/fields.ts";
-import { DEEDS } from "../../../office/access/shared/deeds.ts";
-import { deviceSchema } from "../../../office/devices/schemas.ts";
-import { nodeSchema } from "../../../office/nodes/schemas.ts";
-import { selfSchema } from "../../../office/status/schemas.ts";
+import { endAfter } from "#api/client/access";
+import { EXIT, ExitError } from "#base/exit";
+import type { NodeId } from "#base/id";
+import { shortId } from "#base/id";
+import { distinctName } from "#base/text/distinct-name";
+import { visibleText } from "#base/text/visible-text";
+import { instant } from "#feature/fields";
+import { DEEDS } from "#office/access/shared/deeds";
+import { deviceSchema } from "#office/devices/schemas";
+import { nodeSchema } from "#office/nodes/schemas";
+import { selfSchema } from "#office/status/schemas";
 import {
   codeRevocation,
   dependantsOf,
@@ -23,8 +23,8 @@ import {
   removal,
   removeLeftOut,
   stolenAmong,
-} from "../../../trust/members/changes.ts";
-import { SECRET_BYTES } from "../../../trust/members/join-code.ts";
+} from "#trust/members/changes";
+import { SECRET_BYTES } from "#trust/members/join-code";
 import {
   type InstallerDocument,
   installerSchema,
@@ -33,7 +33,7 @@ import {
   memberSchema,
   signedEntrySchema,
   USES_MAX,
-} from "../../../trust/members/schemas.ts";
+} from "#trust/members/schemas";
 import { withSentences } from "../../change-lines.ts";
 import type { Cli } from "../../cli.ts";
 import { isThisMachine } from "../../connect.ts";

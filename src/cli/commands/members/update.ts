@@ -1,20 +1,20 @@
 import { randomBytes } from "node:crypto";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { shortId } from "../../../base/id.ts";
-import { VERSION_PATTERN } from "../../../base/text/version.ts";
-import { visibleText } from "../../../base/text/visible-text.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { shortId } from "#base/id";
+import { VERSION_PATTERN } from "#base/text/version";
+import { visibleText } from "#base/text/visible-text";
 import {
   cancelChanges,
   restartChange,
   resumeChanges,
   rolloutVersion,
   updateChange,
-} from "../../../office/updates/changes.ts";
+} from "#office/updates/changes";
 import {
   type PiUpdateDocument,
   type UpdatesDocument,
   updatesSchema,
-} from "../../../office/updates/schemas.ts";
+} from "#office/updates/schemas";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";

@@ -1,5 +1,5 @@
-import { type AnswerDocument, answerSchema } from "../../../office/ask/schemas.ts";
-import { turnChanges } from "../../../office/thermostats/changes.ts";
+import { type AnswerDocument, answerSchema } from "#office/ask/schemas";
+import { turnChanges } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { showAndSign } from "../../signing.ts";

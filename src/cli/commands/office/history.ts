@@ -1,14 +1,14 @@
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { isKind } from "../../../base/readings/kind.ts";
-import { parseDuration } from "../../../base/time/duration.ts";
-import { DAY_MS, SECOND_MS } from "../../../base/time/time.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { isKind } from "#base/readings/kind";
+import { parseDuration } from "#base/time/duration";
+import { DAY_MS, SECOND_MS } from "#base/time/time";
 import {
   type HistoryDocument,
   historySchema,
   type OfficeHistoryDocument,
   officeHistorySchema,
-} from "../../../office/history/schemas.ts";
-import { figuresOfPoints } from "../../../office/history/shared/point-figures.ts";
+} from "#office/history/schemas";
+import { figuresOfPoints } from "#office/history/shared/point-figures";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localClock, localDate, localTime, quantity } from "../../format.ts";

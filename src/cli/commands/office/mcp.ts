@@ -14,7 +14,7 @@ export const commands = {
 /** Serves MCP on standard input and output, until the assistant closes the input. */
 async function mcp(cli: Cli, options: NodeApiOptions & { readonly write?: true }): Promise<void> {
   const { serveStdio } = await import("@modelcontextprotocol/server/stdio");
-  const { mcpServer } = await import("../../../mcp/server.ts");
+  const { mcpServer } = await import("#mcp/server");
   // A new client for each call, because the person may sign in or out while this runs.
   const api = () => apiClient(cli, options);
   const server = serveStdio(() =>

@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import * as v from "valibot";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { canonicalMac, parseMac } from "../../../base/mac.ts";
-import { labelChange } from "../../../office/network/changes.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { canonicalMac, parseMac } from "#base/mac";
+import { labelChange } from "#office/network/changes";
 import {
   foundNameText,
   type HostDocument,
@@ -10,7 +10,7 @@ import {
   newestFirst,
   type SubnetDocument,
   subnetSchema,
-} from "../../../office/network/schemas.ts";
+} from "#office/network/schemas";
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";

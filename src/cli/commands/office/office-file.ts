@@ -3,12 +3,11 @@
 import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
 import { stringify } from "yaml";
-import { deviceSchema } from "../../../../firmware-bridge/src/catalogue.ts";
-import { deviceToEdit, settingEdits } from "../../../api/client/edits.ts";
-import type { Change } from "../../../base/change.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { parseNodeId } from "../../../base/id.ts";
-import { ok } from "../../../base/result.ts";
+import { deviceToEdit, settingEdits } from "#api/client/edits";
+import type { Change } from "#base/change";
+import { EXIT, ExitError } from "#base/exit";
+import { parseNodeId } from "#base/id";
+import { ok } from "#base/result";
 import {
   isMapping,
   itemName,
@@ -18,31 +17,32 @@ import {
   type Values,
   valueAt,
   withValue,
-} from "../../../base/settings/values.ts";
-import { roomKey } from "../../../base/text/room-name.ts";
+} from "#base/settings/values";
+import { roomKey } from "#base/text/room-name";
 import {
   type ConfigMistake,
   findProblems,
   parseFile,
   removeEmptyKeys,
   type YamlFile,
-} from "../../../config/check.ts";
-import { readFile } from "../../../config/load.ts";
-import { officeFileSchema, officeSchema } from "../../../config/office-schema.ts";
-import { newKeysSchema, setSchema } from "../../../office/access/schemas.ts";
-import { calendarChange } from "../../../office/calendars/changes.ts";
+} from "#config/check";
+import { readFile } from "#config/load";
+import { officeFileSchema, officeSchema } from "#config/office-schema";
+import { deviceSchema } from "#firmware-bridge/catalogue";
+import { newKeysSchema, setSchema } from "#office/access/schemas";
+import { calendarChange } from "#office/calendars/changes";
 import {
   DEVICE_ID_PATTERN,
   deviceChange,
   deviceOfSensor,
   passwordChange,
   removalChanges,
-} from "../../../office/devices/changes.ts";
-import type { DeviceSettings } from "../../../office/devices/schemas.ts";
-import { sensorChoice } from "../../../office/rooms/changes.ts";
-import { keepingVisitorsData } from "../../../office/settings/changes.ts";
-import { type SettingsDocument, settingsSchema } from "../../../office/settings/schemas.ts";
-import { modeChange } from "../../../office/thermostats/changes.ts";
+} from "#office/devices/changes";
+import type { DeviceSettings } from "#office/devices/schemas";
+import { sensorChoice } from "#office/rooms/changes";
+import { keepingVisitorsData } from "#office/settings/changes";
+import { type SettingsDocument, settingsSchema } from "#office/settings/schemas";
+import { modeChange } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { showChanges } from "../../signing.ts";

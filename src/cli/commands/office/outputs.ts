@@ -1,16 +1,16 @@
 import { Argument } from "commander";
 import * as v from "valibot";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { parseDuration } from "../../../base/time/duration.ts";
-import { outputPath, switchChange } from "../../../office/control/changes.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { parseDuration } from "#base/time/duration";
+import { outputPath, switchChange } from "#office/control/changes";
 import {
   type OutputDocument,
   outputSchema,
   type ReceiptDocument,
   receiptSchema,
   switchableSchema,
-} from "../../../office/control/schemas.ts";
-import { roomSchema } from "../../../office/rooms/schemas.ts";
+} from "#office/control/schemas";
+import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, localTime, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";

@@ -1,20 +1,16 @@
 import { getRandomValues } from "node:crypto";
 import * as v from "valibot";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { isPrivateMac, parseMac } from "../../../base/mac.ts";
-import { personKey } from "../../../office/network/shared/person-name.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { isPrivateMac, parseMac } from "#base/mac";
+import { personKey } from "#office/network/shared/person-name";
 import {
   CODE_DIGITS,
   codeOf,
   phoneChange,
   removalChanges,
   renameChanges,
-} from "../../../office/people/changes.ts";
-import {
-  type PersonDocument,
-  personSchema,
-  registrationSchema,
-} from "../../../office/people/schemas.ts";
+} from "#office/people/changes";
+import { type PersonDocument, personSchema, registrationSchema } from "#office/people/schemas";
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";

@@ -1,6 +1,6 @@
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { type ReportDocument, reportSchema } from "../../../office/report/schemas.ts";
-import { reportSummary } from "../../../office/report/shared/findings.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { type ReportDocument, reportSchema } from "#office/report/schemas";
+import { reportSummary } from "#office/report/shared/findings";
 import type { Cli } from "../../cli.ts";
 import { quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";

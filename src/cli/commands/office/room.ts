@@ -1,8 +1,8 @@
-import { roomAddition, roomDeletion, roomEdit } from "../../../api/client/edits.ts";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { calendarChange } from "../../../office/calendars/changes.ts";
-import { feedCheckSchema } from "../../../office/calendars/schemas.ts";
-import { type RoomDocument, roomSchema } from "../../../office/rooms/schemas.ts";
+import { roomAddition, roomDeletion, roomEdit } from "#api/client/edits";
+import { EXIT, ExitError } from "#base/exit";
+import { calendarChange } from "#office/calendars/changes";
+import { feedCheckSchema } from "#office/calendars/schemas";
+import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";

@@ -1,10 +1,10 @@
 import * as v from "valibot";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { groupBy } from "../../../base/group-by.ts";
-import { KIND_NAMES, KINDS } from "../../../base/readings/kind.ts";
-import { roomKey } from "../../../base/text/room-name.ts";
-import type { RoomReadingDocument } from "../../../office/rooms/schemas.ts";
-import { type RoomDocument, roomSchema } from "../../../office/rooms/schemas.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { groupBy } from "#base/group-by";
+import { KIND_NAMES, KINDS } from "#base/readings/kind";
+import { roomKey } from "#base/text/room-name";
+import type { RoomReadingDocument } from "#office/rooms/schemas";
+import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";

@@ -4,19 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as v from "valibot";
 import { stringify } from "yaml";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import {
-  patchBetween,
-  SECRET_NAME,
-  type Values,
-  valueAt,
-  withValue,
-} from "../../../base/settings/values.ts";
-import { nearest } from "../../../base/text/nearest.ts";
-import { SCHEMA_BY_KEY } from "../../../config/office-schema.ts";
-import { parseText } from "../../../config/yaml-text.ts";
-import { testResultSchema } from "../../../integrations/schemas.ts";
-import { type SettingsDocument, settingsSchema } from "../../../office/settings/schemas.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { patchBetween, SECRET_NAME, type Values, valueAt, withValue } from "#base/settings/values";
+import { nearest } from "#base/text/nearest";
+import { SCHEMA_BY_KEY } from "#config/office-schema";
+import { parseText } from "#config/yaml-text";
+import { testResultSchema } from "#integrations/schemas";
+import { type SettingsDocument, settingsSchema } from "#office/settings/schemas";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import {

@@ -1,16 +1,16 @@
 import * as v from "valibot";
-import { shortId } from "../../../base/id.ts";
-import { isDistinctName } from "../../../base/text/distinct-name.ts";
-import { type ConnectionDocument, connectionSchema } from "../../../integrations/schemas.ts";
-import { alertSchema } from "../../../office/alerts/schemas.ts";
+import { shortId } from "#base/id";
+import { isDistinctName } from "#base/text/distinct-name";
+import { type ConnectionDocument, connectionSchema } from "#integrations/schemas";
+import { alertSchema } from "#office/alerts/schemas";
 import {
   type MeshDocument,
   meshSchema,
   type NodeDocument,
   nodeSchema,
-} from "../../../office/nodes/schemas.ts";
-import { type SelfDocument, selfSchema } from "../../../office/status/schemas.ts";
-import { type MemberDocument, memberSchema } from "../../../trust/members/schemas.ts";
+} from "#office/nodes/schemas";
+import { type SelfDocument, selfSchema } from "#office/status/schemas";
+import { type MemberDocument, memberSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity } from "../../format.ts";

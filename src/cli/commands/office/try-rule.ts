@@ -1,12 +1,12 @@
 import { parse } from "yaml";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { unitOf } from "../../../base/readings/kind.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { unitOf } from "#base/readings/kind";
 import {
   isTrialSpan,
   type RuleTrialDocument,
   ruleTrialSchema,
   SPAN_ALLOWED,
-} from "../../../office/control/schemas.ts";
+} from "#office/control/schemas";
 import { chartWidth, labelledChart, squeezed } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { type Degrees, duration, localDate, quantity } from "../../format.ts";

@@ -1,4 +1,4 @@
-import type { UnknownReason } from "../../../office/network/schemas.ts";
+import type { UnknownReason } from "#office/network/schemas";
 
 const REASONS: Readonly<Record<UnknownReason, string>> = {
   "never-seen": "no Pi has ever seen the device",

@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { isKind } from "../../../base/readings/kind.ts";
-import { err, ok, type Result } from "../../../base/result.ts";
-import { parseJson } from "../../../base/text/json.ts";
-import { hashOf, roomKey } from "../../../base/text/room-name.ts";
-import { explainIssue } from "../../../feature/schema-issue.ts";
-import { DEVICE_ID_PATTERN } from "../../../office/devices/changes.ts";
-import { pushSchema } from "../../../office/rooms/schemas.ts";
+import { isKind } from "#base/readings/kind";
+import { err, ok, type Result } from "#base/result";
+import { parseJson } from "#base/text/json";
+import { hashOf, roomKey } from "#base/text/room-name";
+import { explainIssue } from "#feature/schema-issue";
+import { DEVICE_ID_PATTERN } from "#office/devices/changes";
+import { pushSchema } from "#office/rooms/schemas";
 
 export type SentReading = v.InferOutput<typeof pushSchema>;
 

@@ -1,11 +1,11 @@
 import * as v from "valibot";
-import { whyImpossible } from "../../../../firmware-bridge/src/sensors/filters/plausibility.ts";
-import { valueAndAge } from "../../../base/readings/measurement.ts";
-import { nameOfRoomKey, roomKey } from "../../../base/text/room-name.ts";
-import { deviceChange } from "../../../office/devices/changes.ts";
-import { newRoomChanges } from "../../../office/rooms/changes.ts";
-import { pushedSchema, roomSchema } from "../../../office/rooms/schemas.ts";
-import { selfSchema } from "../../../office/status/schemas.ts";
+import { valueAndAge } from "#base/readings/measurement";
+import { nameOfRoomKey, roomKey } from "#base/text/room-name";
+import { whyImpossible } from "#firmware-bridge/sensors/filters/plausibility";
+import { deviceChange } from "#office/devices/changes";
+import { newRoomChanges } from "#office/rooms/changes";
+import { pushedSchema, roomSchema } from "#office/rooms/schemas";
+import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { shownKey } from "../../signing.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { isKind, KIND_NAMES } from "../../../base/readings/kind.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { isKind, KIND_NAMES } from "#base/readings/kind";
 import type { Cli } from "../../cli.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";

@@ -1,8 +1,8 @@
 import { createInterface } from "node:readline";
 import { PassThrough, type Readable } from "node:stream";
-import { EXIT, ExitError } from "../../../base/exit.ts";
-import { DELAY_MS_MAX } from "../../../base/readings/measurement.ts";
-import { type Clock, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { EXIT, ExitError } from "#base/exit";
+import { DELAY_MS_MAX } from "#base/readings/measurement";
+import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import { ApiError } from "../../client.ts";
 import { type GivenFields, parseLine, type SentReading } from "./line.ts";
 

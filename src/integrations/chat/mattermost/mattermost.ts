@@ -1,11 +1,11 @@
 import { HttpsProxyAgent } from "https-proxy-agent";
 import * as v from "valibot";
 import { WebSocket } from "ws";
-import { type HttpReply, reasonOf, request } from "../../../base/http-request.ts";
-import { systemAuthorities } from "../../../base/network/authorities.ts";
-import { proxyUrlFor } from "../../../base/network/proxy.ts";
-import { parseJson } from "../../../base/text/json.ts";
-import { SECOND_MS } from "../../../base/time/time.ts";
+import { type HttpReply, reasonOf, request } from "#base/http-request";
+import { systemAuthorities } from "#base/network/authorities";
+import { proxyUrlFor } from "#base/network/proxy";
+import { parseJson } from "#base/text/json";
+import { SECOND_MS } from "#base/time/time";
 import type { IntegrationContext } from "../../context.ts";
 import { type Delivery, deliveryOf, type Failure } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";

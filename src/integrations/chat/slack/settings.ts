@@ -6,7 +6,7 @@ import {
   rename,
   text,
   withDefault,
-} from "../../../base/settings/schema-values.ts";
+} from "#base/settings/schema-values";
 import { announcement, token } from "../../common-settings.ts";
 
 export const slack = v.pipe(

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../../base/id.ts";
+import type { NodeId } from "#base/id";
 import type { Lattice } from "./lattice.ts";
 
 interface Share {

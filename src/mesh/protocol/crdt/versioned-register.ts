@@ -1,6 +1,6 @@
-import { bytes, many, nested, type RecordOf, record, uint } from "../../../base/bytes/tlv.ts";
-import { keyOfNodeId, type NodeId } from "../../../base/id.ts";
-import { compareStamps, type Stamp } from "../../../base/time/hlc.ts";
+import { bytes, many, nested, type RecordOf, record, uint } from "#base/bytes/tlv";
+import { keyOfNodeId, type NodeId } from "#base/id";
+import { compareStamps, type Stamp } from "#base/time/hlc";
 import { compareTexts, type Order } from "./lattice.ts";
 
 /** A value of a last-writer-wins register. */

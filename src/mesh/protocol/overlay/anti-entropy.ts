@@ -1,7 +1,7 @@
-import { equalBytes } from "../../../base/bytes/bytes.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { jittered, pick, type Random } from "../../../base/random.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { jittered, pick, type Random } from "#base/random";
+import type { Millis } from "#base/time/time";
 import type { Replica } from "../replica/replica.ts";
 import { deltasFor, isUnwanted, lacksFrom, type VectorRow, vectorOf } from "../replica/sync.ts";
 import type { OverlayEffect } from "./effects.ts";

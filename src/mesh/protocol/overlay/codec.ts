@@ -1,4 +1,4 @@
-import { attempt, ByteReader, ByteWriter } from "../../../base/bytes/byte-stream.ts";
+import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
 import {
   bytes,
   type Field,
@@ -10,9 +10,9 @@ import {
   record,
   text,
   uint,
-} from "../../../base/bytes/tlv.ts";
-import { type Address, parseAddress } from "../../../base/id.ts";
-import { err, ok, type Result } from "../../../base/result.ts";
+} from "#base/bytes/tlv";
+import { type Address, parseAddress } from "#base/id";
+import { err, ok, type Result } from "#base/result";
 import { type Entry, KEY_BYTES_MAX, SIGNATURE_BYTES, VALUE_BYTES_MAX } from "../replica/entry.ts";
 import {
   createEntryCodec,

@@ -1,4 +1,4 @@
-import type { NodeId } from "../../../base/id.ts";
+import type { NodeId } from "#base/id";
 import type { Entry } from "../replica/entry.ts";
 import type { Message, Peer } from "./messages.ts";
 import type { Misbehaviour } from "./peer-scores.ts";

@@ -1,7 +1,7 @@
-import { groupBy } from "../../../base/group-by.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import { TokenBucket } from "../../../base/token-bucket.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 import type { Entry } from "../replica/entry.ts";
 import {
   bytesOf,

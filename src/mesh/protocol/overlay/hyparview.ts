@@ -1,7 +1,7 @@
-import type { Address, NodeId } from "../../../base/id.ts";
-import { jittered, type Random } from "../../../base/random.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import { TokenBucket } from "../../../base/token-bucket.ts";
+import type { Address, NodeId } from "#base/id";
+import { jittered, type Random } from "#base/random";
+import type { Millis } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 import type { DownReason, OverlayEffect } from "./effects.ts";
 import type { Message, NeighborAnswer, Peer, Priority } from "./messages.ts";
 import { type OverlayParameters, PEERS_MAX } from "./parameters.ts";

@@ -1,4 +1,4 @@
-import type { Address, NodeId } from "../../../base/id.ts";
+import type { Address, NodeId } from "#base/id";
 import type { Dot, Entry } from "../replica/entry.ts";
 import type { VectorRow } from "../replica/sync.ts";
 

@@ -1,6 +1,6 @@
-import type { Address, NodeId } from "../../../base/id.ts";
-import type { Random } from "../../../base/random.ts";
-import type { Clock, Millis } from "../../../base/time/time.ts";
+import type { Address, NodeId } from "#base/id";
+import type { Random } from "#base/random";
+import type { Clock, Millis } from "#base/time/time";
 import type { Entry } from "../replica/entry.ts";
 import type { Replica } from "../replica/replica.ts";
 import { AntiEntropy } from "./anti-entropy.ts";

@@ -1,4 +1,4 @@
-import { MINUTE_MS, SECOND_MS } from "../../../base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 
 /** Settings of the overlay. `DEFAULT_PARAMETERS` gives the source of each number. */
 export interface OverlayParameters {

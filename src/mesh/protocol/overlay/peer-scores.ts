@@ -1,7 +1,7 @@
-import type { NodeId } from "../../../base/id.ts";
-import { setNewest } from "../../../base/set-newest.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import { TokenBucket } from "../../../base/token-bucket.ts";
+import type { NodeId } from "#base/id";
+import { setNewest } from "#base/set-newest";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
 
 /** Behaviour of a peer that a correct node never shows, except for a rare "excess". */
 export type Misbehaviour = "forged" | "malformed" | "oversize" | "excess";

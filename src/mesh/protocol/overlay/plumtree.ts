@@ -1,6 +1,6 @@
-import type { NodeId } from "../../../base/id.ts";
-import { jittered, type Random } from "../../../base/random.ts";
-import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { jittered, type Random } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Dot, Entry } from "../replica/entry.ts";
 import type { OverlayEffect } from "./effects.ts";
 import type { BroadcastEntry, EntryAnnouncement } from "./messages.ts";

@@ -1,6 +1,6 @@
-import type { Address, NodeId } from "../../../base/id.ts";
-import { jittered, pick, type Random, sample } from "../../../base/random.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import type { Address, NodeId } from "#base/id";
+import { jittered, pick, type Random, sample } from "#base/random";
+import type { Millis } from "#base/time/time";
 import type { Peer } from "./messages.ts";
 import { ADDRESSES_MAX, type OverlayParameters } from "./parameters.ts";
 

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../../base/id.ts";
-import { setNewest } from "../../../base/set-newest.ts";
+import type { NodeId } from "#base/id";
+import { setNewest } from "#base/set-newest";
 
 const MIB = 1024 * 1024;
 

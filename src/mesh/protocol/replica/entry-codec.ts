@@ -1,18 +1,9 @@
-import { attempt, ByteReader } from "../../../base/bytes/byte-stream.ts";
-import { equalBytes } from "../../../base/bytes/bytes.ts";
-import {
-  bytes,
-  type Field,
-  mapped,
-  nested,
-  optional,
-  record,
-  text,
-  uint,
-} from "../../../base/bytes/tlv.ts";
-import { keyOfNodeId, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "../../../base/id.ts";
-import { err, ok, type Result } from "../../../base/result.ts";
-import { HLC_COUNTER_MAX } from "../../../base/time/hlc.ts";
+import { attempt, ByteReader } from "#base/bytes/byte-stream";
+import { equalBytes } from "#base/bytes/bytes";
+import { bytes, type Field, mapped, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { keyOfNodeId, type NodeId, nodeIdOfKey, PUBLIC_KEY_BYTES } from "#base/id";
+import { err, ok, type Result } from "#base/result";
+import { HLC_COUNTER_MAX } from "#base/time/hlc";
 import { type Dot, type Entry, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./entry.ts";
 
 /** Cached identities, because base58 is too slow to convert each one again. */

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../../base/id.ts";
-import type { Stamp } from "../../../base/time/hlc.ts";
+import type { NodeId } from "#base/id";
+import type { Stamp } from "#base/time/hlc";
 
 /**
  * Identifies one write of an origin. `incarnation` identifies a start of its process (see

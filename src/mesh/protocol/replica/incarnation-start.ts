@@ -1,13 +1,4 @@
-import {
-  bytes,
-  many,
-  nested,
-  optional,
-  type RecordOf,
-  record,
-  text,
-  uint,
-} from "../../../base/bytes/tlv.ts";
+import { bytes, many, nested, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
 import type { Dot } from "./entry.ts";
 import { dotRecord } from "./entry-codec.ts";
 import { MERGED_RANGES_MAX, MergedWrites } from "./merged-writes.ts";

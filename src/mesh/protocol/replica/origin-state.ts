@@ -1,6 +1,6 @@
-import { compareBytes } from "../../../base/bytes/bytes.ts";
-import type { NodeId } from "../../../base/id.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { compareBytes } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
 import { parseCoverage } from "./coverage.ts";
 import { compareDots, compareWrites, type Dot, type Entry, NO_DOT, writeOf } from "./entry.ts";
 import {

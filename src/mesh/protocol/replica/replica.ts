@@ -1,7 +1,7 @@
-import { concatBytes, equalBytes, utf8 } from "../../../base/bytes/bytes.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { HybridClock, type Stamp } from "../../../base/time/hlc.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { HybridClock, type Stamp } from "#base/time/hlc";
+import type { Millis } from "#base/time/time";
 import { Capacity, type CapacityRules } from "./capacity.ts";
 import type { Dot, Entry } from "./entry.ts";
 import {

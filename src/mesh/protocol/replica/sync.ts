@@ -1,5 +1,5 @@
-import { equalBytes } from "../../../base/bytes/bytes.ts";
-import type { NodeId } from "../../../base/id.ts";
+import { equalBytes } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
 import { compareDots, type Dot, type Entry, NO_DOT } from "./entry.ts";
 import { INCARNATION_KEY } from "./incarnation-start.ts";
 import { bytesOf } from "./origin-limits.ts";

@@ -1,7 +1,7 @@
-import { groupBy } from "../../../base/group-by.ts";
-import type { NodeId } from "../../../base/id.ts";
-import type { Random } from "../../../base/random.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import type { Random } from "#base/random";
+import type { Millis } from "#base/time/time";
 import { compareDots, compareWrites, type Dot, type Entry, writeOf } from "./entry.ts";
 import type { EntryCodec } from "./entry-codec.ts";
 import {

@@ -1,11 +1,11 @@
 // The office's recovery key as people write it down, and the one-time code that comes from it.
 
 import { base64urlnopad } from "@scure/base";
-import { concatBytes, equalBytes, utf8 } from "../../../base/bytes/bytes.ts";
-import { checksum, crockford, fromCrockford } from "../../../base/bytes/crockford.ts";
-import { SEED_BYTES } from "../../../base/change.ts";
-import type { Hash } from "../../../base/rendezvous.ts";
-import { err, ok, type Result } from "../../../base/result.ts";
+import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
+import { checksum, crockford, fromCrockford } from "#base/bytes/crockford";
+import { SEED_BYTES } from "#base/change";
+import type { Hash } from "#base/rendezvous";
+import { err, ok, type Result } from "#base/result";
 
 const CHECK_BYTES = 2;
 /** Enough that nobody can guess the code from a proof that she has overheard. */

@@ -1,8 +1,8 @@
 // The words that the sentence of a change is made of: names, amounts and phrases in one language.
 
-import { isKind, UNITS, unitOf } from "../../../base/readings/kind.ts";
-import { ENGLISH_KINDS } from "../../../base/readings/kinds-english.ts";
-import { PORTUGUESE_KINDS } from "../../../base/readings/kinds-portuguese.ts";
+import { isKind, UNITS, unitOf } from "#base/readings/kind";
+import { ENGLISH_KINDS } from "#base/readings/kinds-english";
+import { PORTUGUESE_KINDS } from "#base/readings/kinds-portuguese";
 import { type DeedName, ENGLISH_DEEDS } from "./english.ts";
 import { PORTUGUESE_DEEDS } from "./portuguese.ts";
 

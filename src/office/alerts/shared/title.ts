@@ -1,8 +1,8 @@
 // A few words for each problem, for the headline and the cards. They are apart from the sentences,
 // because the first page has to stay small.
 
-import type { Problem } from "../../../base/problems/problem.ts";
-import type { ProblemType } from "../../../base/problems/problem-types.ts";
+import type { Problem } from "#base/problems/problem";
+import type { ProblemType } from "#base/problems/problem-types";
 
 type Titles = Readonly<Record<ProblemType, string>>;
 

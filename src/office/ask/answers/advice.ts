@@ -1,4 +1,4 @@
-import type { Kind } from "../../../base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, withDrawbacks } from "./comfort.ts";

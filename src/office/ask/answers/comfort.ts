@@ -1,6 +1,6 @@
 // Puts the Pi's range of comfort into words.
 
-import type { Kind } from "../../../base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import type { ReadingView } from "../../rooms/views.ts";
 import { discomfortOf, sideOf } from "../../thermostats/comfort.ts";
 import type { Side } from "../intent.ts";

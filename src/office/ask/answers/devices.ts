@@ -1,5 +1,5 @@
-import { splitAddress } from "../../../base/id.ts";
-import { wordsOf } from "../../../base/text/words.ts";
+import { splitAddress } from "#base/id";
+import { wordsOf } from "#base/text/words";
 import {
   foundNameText,
   type HostDocument,

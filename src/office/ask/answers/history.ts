@@ -1,5 +1,5 @@
-import type { Kind } from "../../../base/readings/kind.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
+import type { Kind } from "#base/readings/kind";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
 import type { Side, TimeSpan } from "../intent.ts";
 import type { AskView } from "../view.ts";

@@ -1,6 +1,6 @@
-import { isOfType } from "../../../base/problems/fault.ts";
-import type { Problem } from "../../../base/problems/problem.ts";
-import { problemSentence } from "../../../base/problems/sentence.ts";
+import { isOfType } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { problemSentence } from "#base/problems/sentence";
 import { isWithin, type Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import {

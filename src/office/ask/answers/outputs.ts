@@ -1,6 +1,6 @@
-import { unitOf } from "../../../base/readings/kind.ts";
-import type { Switched } from "../../../base/readings/output.ts";
-import { SECOND_MS } from "../../../base/time/time.ts";
+import { unitOf } from "#base/readings/kind";
+import type { Switched } from "#base/readings/output";
+import { SECOND_MS } from "#base/time/time";
 import { type OutputView, withCurrentValue } from "../../control/output-views.ts";
 import { explainReason } from "../../control/shared/output-reason.ts";
 import type { ThermostatDocument } from "../../thermostats/schemas.ts";

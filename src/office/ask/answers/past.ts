@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS } from "../../../base/time/time.ts";
+import { DAY_MS, HOUR_MS } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
 import type { Of, Side, TimeSpan } from "../intent.ts";
 import type { SentenceName } from "../languages/english.ts";

@@ -1,5 +1,5 @@
-import { isGroupMac } from "../../../base/mac.ts";
-import { wordsOf } from "../../../base/text/words.ts";
+import { isGroupMac } from "#base/mac";
+import { wordsOf } from "#base/text/words";
 import { localMs } from "../reading/time.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import type { Answering, Lines, Phrasing } from "./phrasing.ts";

@@ -1,7 +1,7 @@
-import { type Kind, UNITS, type Unit, unitOf } from "../../../base/readings/kind.ts";
-import type { OutputKind } from "../../../base/readings/output.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import { localDate, timeOnDay } from "../../../base/time/week.ts";
+import { type Kind, UNITS, type Unit, unitOf } from "#base/readings/kind";
+import type { OutputKind } from "#base/readings/output";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { localDate, timeOnDay } from "#base/time/week";
 import type { Intent, Of, Side, TimeSpan } from "../intent.ts";
 import type { Language } from "../languages/all.ts";
 import type { SentenceName } from "../languages/english.ts";

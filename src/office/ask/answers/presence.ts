@@ -1,6 +1,6 @@
-import { groupBy } from "../../../base/group-by.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import { endOfDay } from "../../../base/time/week.ts";
+import { groupBy } from "#base/group-by";
+import type { Millis } from "#base/time/time";
+import { endOfDay } from "#base/time/week";
 import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
 import type { RoomView } from "../../rooms/views.ts";

@@ -1,4 +1,4 @@
-import { KINDS, type Kind, ROOM_KINDS } from "../../../base/readings/kind.ts";
+import { KINDS, type Kind, ROOM_KINDS } from "#base/readings/kind";
 import type { NodeView } from "../../nodes/nodes.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
 import { adviceIn } from "../../settings/shared/ready-rules.ts";

@@ -1,6 +1,6 @@
-import { type Kind, unitOf } from "../../../base/readings/kind.ts";
-import { possibleTarget, targetRange } from "../../../base/readings/target-value.ts";
-import { explainThermostat } from "../../../base/readings/thermostat.ts";
+import { type Kind, unitOf } from "#base/readings/kind";
+import { possibleTarget, targetRange } from "#base/readings/target-value";
+import { explainThermostat } from "#base/readings/thermostat";
 import { isFollowed } from "../../rooms/room-state.ts";
 import { MODE_FOR } from "../../thermostats/turn.ts";
 import type { AskView } from "../view.ts";

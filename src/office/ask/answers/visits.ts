@@ -1,4 +1,4 @@
-import { DAY_MS, MINUTE_MS } from "../../../base/time/time.ts";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { pastOccupancy } from "../../rooms/occupancy.ts";
 import type { TimeSpan, Where } from "../intent.ts";
 import { localMs } from "../reading/time.ts";

@@ -1,4 +1,4 @@
-import { ENGLISH_KINDS, ENGLISH_UNITS } from "../../../base/readings/kinds-english.ts";
+import { ENGLISH_KINDS, ENGLISH_UNITS } from "#base/readings/kinds-english";
 import type { CommandWords, LanguageFile, Vocabulary } from "./language.ts";
 
 const VOCABULARY: Vocabulary = {

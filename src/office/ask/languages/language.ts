@@ -1,5 +1,5 @@
-import type { Kind, KindWords, RoomKind, Unit, UnitWords } from "../../../base/readings/kind.ts";
-import type { OutputKind, Switched } from "../../../base/readings/output.ts";
+import type { Kind, KindWords, RoomKind, Unit, UnitWords } from "#base/readings/kind";
+import type { OutputKind, Switched } from "#base/readings/output";
 import type { ThermostatJob } from "../../thermostats/turn.ts";
 import type { Side, Write } from "../intent.ts";
 

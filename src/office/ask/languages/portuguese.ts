@@ -1,4 +1,4 @@
-import { PORTUGUESE_KINDS, PORTUGUESE_UNITS } from "../../../base/readings/kinds-portuguese.ts";
+import { PORTUGUESE_KINDS, PORTUGUESE_UNITS } from "#base/readings/kinds-portuguese";
 import type { SentenceName } from "./english.ts";
 import type { CommandWords, LanguageFile, Qualities, Vocabulary } from "./language.ts";
 

@@ -1,7 +1,7 @@
-import { oncePer } from "../../../base/once-per.ts";
-import { ROOM_KINDS } from "../../../base/readings/kind.ts";
-import type { OutputKind } from "../../../base/readings/output.ts";
-import { isIp, isMac, isNumber, type Words, wordsOf } from "../../../base/text/words.ts";
+import { oncePer } from "#base/once-per";
+import { ROOM_KINDS } from "#base/readings/kind";
+import type { OutputKind } from "#base/readings/output";
+import { isIp, isMac, isNumber, type Words, wordsOf } from "#base/text/words";
 import type { Language } from "../languages/all.ts";
 import { phrasesOf, type TimeWord } from "../languages/language.ts";
 import type { Names } from "./names.ts";

@@ -1,5 +1,5 @@
-import { editDistance } from "../../../base/text/edits.ts";
-import { type Words, wordsOf } from "../../../base/text/words.ts";
+import { editDistance } from "#base/text/edits";
+import { type Words, wordsOf } from "#base/text/words";
 import { type NamedRoom, RoomFinder } from "../../rooms/find-room.ts";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";

@@ -1,4 +1,4 @@
-import { type Words, wordsOf } from "../../../base/text/words.ts";
+import { type Words, wordsOf } from "#base/text/words";
 import type { Intent } from "../intent.ts";
 import { LANGUAGES, type Language } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";

@@ -1,5 +1,5 @@
 // The kinds of questions. A question means the first rule that explains all its words.
-import { isBooleanKind, type Kind } from "../../../base/readings/kind.ts";
+import { isBooleanKind, type Kind } from "#base/readings/kind";
 import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Intent, type Side, type Write, whereOf } from "../intent.ts";
 import { type AskedTime, is, type Sentence, type Tag } from "./sentence.ts";

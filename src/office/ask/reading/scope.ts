@@ -1,6 +1,6 @@
 // Floors and exceptions. A question about them is answered from a smaller office, so that every
 // kind of question can have them.
-import { wordsOf } from "../../../base/text/words.ts";
+import { wordsOf } from "#base/text/words";
 import { LANGUAGES } from "../languages/all.ts";
 import { phrasesOf } from "../languages/language.ts";
 import type { AskView } from "../view.ts";

@@ -1,4 +1,4 @@
-import type { Kind } from "../../../base/readings/kind.ts";
+import type { Kind } from "#base/readings/kind";
 import {
   type NamedOutput,
   type Occupied,

@@ -1,4 +1,4 @@
-import { editDistance } from "../../../base/text/edits.ts";
+import { editDistance } from "#base/text/edits";
 
 /** Words of this length can have one typo, longer ones two. Guesses. */
 const TYPO_LENGTH_MIN = 5;

@@ -1,9 +1,9 @@
 // Finds the sentences that change something. The whole sentence has to match a template of the
 // language, with exact names. One more word or sign means no write.
 
-import { oncePer } from "../../../base/once-per.ts";
-import { wordsOf } from "../../../base/text/words.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../base/time/time.ts";
+import { oncePer } from "#base/once-per";
+import { wordsOf } from "#base/text/words";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Write, whereOf } from "../intent.ts";
 import type { Language } from "../languages/all.ts";

@@ -1,6 +1,6 @@
 // Reads the time in a question. Days begin at midnight in the office's time zone.
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
-import { localDate, localTime, timeOnDay } from "../../../base/time/week.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { localDate, localTime, timeOnDay } from "#base/time/week";
 import type { TimeSpan } from "../intent.ts";
 import { type TimeWord, WEEKDAYS } from "../languages/language.ts";
 import type { AskView } from "../view.ts";

@@ -1,7 +1,7 @@
 // The question to the process that reads a feed, and its answer. Times are Unix milliseconds.
 
-import type { Result } from "../../../base/result.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import type { Result } from "#base/result";
+import type { Millis } from "#base/time/time";
 
 /** With these limits, a room takes at most 5 kB, and one Pi can share the bookings of 300. */
 export const BOOKINGS_MAX = 64;

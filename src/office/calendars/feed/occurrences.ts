@@ -3,10 +3,10 @@
 
 import ICAL from "ical.js";
 import { findIana } from "windows-iana";
-import { groupBy } from "../../../base/group-by.ts";
-import { visibleText } from "../../../base/text/visible-text.ts";
-import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "../../../base/time/time.ts";
-import { isZone, localDate } from "../../../base/time/week.ts";
+import { groupBy } from "#base/group-by";
+import { visibleText } from "#base/text/visible-text";
+import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
+import { isZone, localDate } from "#base/time/week";
 import { type Booking, type BookingsQuery, TITLE_BYTES_MAX } from "./messages.ts";
 
 /** Enough for a rule that has repeated each day for 80 years, or each hour for three. */

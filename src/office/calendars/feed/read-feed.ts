@@ -2,11 +2,11 @@
 
 import { json } from "node:stream/consumers";
 import { Agent, buildConnector, request as get } from "undici";
-import { loginHeader, reasonOf } from "../../../base/http-request.ts";
-import { createDispatcher } from "../../../base/network/dispatcher.ts";
-import { ProxyFailure } from "../../../base/network/proxy.ts";
-import { err, ok } from "../../../base/result.ts";
-import { SECOND_MS } from "../../../base/time/time.ts";
+import { loginHeader, reasonOf } from "#base/http-request";
+import { createDispatcher } from "#base/network/dispatcher";
+import { ProxyFailure } from "#base/network/proxy";
+import { err, ok } from "#base/result";
+import { SECOND_MS } from "#base/time/time";
 import { BOOKINGS_MAX, type FeedAnswer, type FeedRequest } from "./messages.ts";
 import { bookingsIn } from "./occurrences.ts";
 

@@ -1,6 +1,6 @@
-import { builtFile } from "../../../base/built-file.ts";
-import { err } from "../../../base/result.ts";
-import { MINUTE_MS } from "../../../base/time/time.ts";
+import { builtFile } from "#base/built-file";
+import { err } from "#base/result";
+import { MINUTE_MS } from "#base/time/time";
 import type { FeedAnswer, FeedRequest } from "./messages.ts";
 
 /** For the download and the parsing together. Enough for the largest feed on a Pi Zero. A guess. */

@@ -1,5 +1,5 @@
-import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { FeatureContext } from "../../../feature/feature.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import { absentNodes, SILENT_MS, silentNodes, unreachedNodes } from "../../nodes/contact.ts";
 
 /** A Pi that is back has let go of a device by then, and its last command has arrived. */

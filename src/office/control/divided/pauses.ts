@@ -1,4 +1,4 @@
-import type { FeatureContext } from "../../../feature/feature.ts";
+import type { FeatureContext } from "#feature/feature";
 import type { OutputDevice } from "../../devices/devices.ts";
 import { rowsOf } from "../output-publisher.ts";
 import type { OutputControl } from "../own-output.ts";

@@ -1,7 +1,7 @@
-import { oncePer } from "../../../base/once-per.ts";
-import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { FeatureContext } from "../../../feature/feature.ts";
-import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
+import { oncePer } from "#base/once-per";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { OutputDevice } from "../../devices/devices.ts";
 import { memoryIn, pressIn, rowsOf } from "../output-publisher.ts";
 import { byHandMs, type OutputControl } from "../own-output.ts";

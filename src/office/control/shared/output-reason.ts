@@ -1,9 +1,9 @@
-import { KINDS, type Kind, UNITS, unitOf } from "../../../base/readings/kind.ts";
-import { ENGLISH_KINDS } from "../../../base/readings/kinds-english.ts";
-import { PORTUGUESE_KINDS } from "../../../base/readings/kinds-portuguese.ts";
-import type { Switched } from "../../../base/readings/output.ts";
-import type { ThermostatState } from "../../../base/readings/thermostat.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { KINDS, type Kind, UNITS, unitOf } from "#base/readings/kind";
+import { ENGLISH_KINDS } from "#base/readings/kinds-english";
+import { PORTUGUESE_KINDS } from "#base/readings/kinds-portuguese";
+import type { Switched } from "#base/readings/output";
+import type { ThermostatState } from "#base/readings/thermostat";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** Why an output is on or off. */
 export type Reason =

@@ -1,9 +1,9 @@
-import type { Radio } from "../../../../firmware-bridge/src/bluetooth/radio.ts";
-import type { Scanner } from "../../../../firmware-bridge/src/bluetooth/scanner.ts";
-import { fault } from "../../../base/problems/fault.ts";
-import { problemSentence } from "../../../base/problems/sentence.ts";
-import type { Service } from "../../../base/service.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { fault } from "#base/problems/fault";
+import { problemSentence } from "#base/problems/sentence";
+import type { Service } from "#base/service";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Radio } from "#firmware-bridge/bluetooth/radio";
+import type { Scanner } from "#firmware-bridge/bluetooth/scanner";
 import { LISTENERS_MAX, officeDevices } from "../devices.ts";
 import type { Devices } from "../feature.ts";
 import { type Find, ownFind } from "../finds.ts";
@@ -71,7 +71,7 @@ export class BluetoothSearch implements Service, FindSource {
 
   private async load(): Promise<Scanner | undefined> {
     if (this.radio === undefined) return undefined;
-    const { scannerOf } = await import("../../../../firmware-bridge/src/bluetooth/scanner.ts");
+    const { scannerOf } = await import("#firmware-bridge/bluetooth/scanner");
     this.scanner = scannerOf(this.radio, this.devices.context);
     return this.isStopped ? undefined : this.scanner;
   }

@@ -1,7 +1,7 @@
-import type { MqttDiscovery } from "../../../../firmware-bridge/src/mqtt/discovery.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { fault } from "../../../base/problems/fault.ts";
-import { rendezvous } from "../../../base/rendezvous.ts";
+import type { NodeId } from "#base/id";
+import { fault } from "#base/problems/fault";
+import { rendezvous } from "#base/rendezvous";
+import type { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import { settingsFeature } from "../../settings/feature.ts";
 import type { Devices } from "../feature.ts";
 import { FINDS_MAX, type Find, type Found, idOfFind, ownFind, UNREACHED_BROKER } from "../finds.ts";
@@ -29,8 +29,8 @@ export class BrokerSearch {
       if (!isMine) this.finds = [];
       return this.finds;
     }
-    const { MqttDiscovery } = await import("../../../../firmware-bridge/src/mqtt/discovery.ts");
-    const { offersOf } = await import("../../../../firmware-bridge/src/mqtt/offers.ts");
+    const { MqttDiscovery } = await import("#firmware-bridge/mqtt/discovery");
+    const { offersOf } = await import("#firmware-bridge/mqtt/offers");
     if (this.isStopped) return [];
     if (this.discovery === undefined) {
       this.discovery = MqttDiscovery.follow(context, this.follower);

@@ -1,10 +1,7 @@
-import type { SensorStatus } from "../../../../firmware-bridge/src/sensors/sensor.ts";
-import {
-  SIGNAL_STEP_DB,
-  SteadySignal,
-} from "../../../../firmware-bridge/src/wireless/steady-signal.ts";
-import type { Service } from "../../../base/service.ts";
-import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { Service } from "#base/service";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { SensorStatus } from "#firmware-bridge/sensors/sensor";
+import { SIGNAL_STEP_DB, SteadySignal } from "#firmware-bridge/wireless/steady-signal";
 import { type Device, LISTENERS_MAX, officeDevices } from "../devices.ts";
 import type { Devices } from "../feature.ts";
 import { CHOICES_MAX, frequentTable, heardTable } from "../tables.ts";

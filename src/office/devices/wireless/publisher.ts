@@ -2,13 +2,13 @@
 // value once: a Pi waits its place in the list times a step, and then writes the value unless the
 // office has it. So nobody has to notice first that a Pi has died.
 
-import { groupBy } from "../../../base/group-by.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { isSlowKind, KINDS } from "../../../base/readings/kind.ts";
-import type { Reading } from "../../../base/readings/reading.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { NodeContext } from "../../../mesh/node-context.ts";
-import type { HeldEntry } from "../../../mesh/protocol/replica/origin-state.ts";
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { isSlowKind, KINDS } from "#base/readings/kind";
+import type { Reading } from "#base/readings/reading";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
+import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import { offlineNodes } from "../../nodes/contact.ts";
 import { deviceOfSensor } from "../changes.ts";
 import {

@@ -1,15 +1,15 @@
-import type { Probed } from "../../../../firmware-bridge/src/wifi/polling.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { parseMac } from "../../../base/mac.ts";
-import { fault } from "../../../base/problems/fault.ts";
-import { sample } from "../../../base/random.ts";
-import { isPlausible } from "../../../base/readings/kind.ts";
-import { DEVICE_NAME_LENGTH_MAX } from "../../../base/readings/reading.ts";
-import { rendezvous } from "../../../base/rendezvous.ts";
-import { TooLong } from "../../../base/text/json.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { FeatureContext } from "../../../feature/feature.ts";
-import type { AnnouncedServer, ServerQuery } from "../../../mesh/discovery/discovery-port.ts";
+import type { NodeId } from "#base/id";
+import { parseMac } from "#base/mac";
+import { fault } from "#base/problems/fault";
+import { sample } from "#base/random";
+import { isPlausible } from "#base/readings/kind";
+import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
+import { rendezvous } from "#base/rendezvous";
+import { TooLong } from "#base/text/json";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Probed } from "#firmware-bridge/wifi/polling";
+import type { AnnouncedServer, ServerQuery } from "#mesh/discovery/discovery-port";
 import type { Devices } from "../feature.ts";
 import { type Find, ownFind } from "../finds.ts";
 import { passwordTable } from "../tables.ts";
@@ -40,7 +40,7 @@ const FAMILIES: readonly Family[] = [
     port: 80,
     pauseMs: 0,
     probe: async ({ address }, context) => {
-      const { probeShelly } = await import("../../../../firmware-bridge/src/wifi/shelly-sensor.ts");
+      const { probeShelly } = await import("#firmware-bridge/wifi/shelly-sensor");
       return probeShelly(address, { clock: context.clock, timers: context.timers });
     },
   },
@@ -51,7 +51,7 @@ const FAMILIES: readonly Family[] = [
     // Each probe takes one of an ESP's few connections for a moment.
     pauseMs: 30 * SECOND_MS,
     probe: async (server, { timers }) => {
-      const { probeEsphome } = await import("../../../../firmware-bridge/src/wifi/esphome.ts");
+      const { probeEsphome } = await import("#firmware-bridge/wifi/esphome");
       return probeEsphome(server, timers);
     },
   },
@@ -61,7 +61,7 @@ const FAMILIES: readonly Family[] = [
     port: 80,
     pauseMs: 0,
     probe: async ({ address }) => {
-      const driver = await import("../../../../firmware-bridge/src/wifi/airgradient.ts");
+      const driver = await import("#firmware-bridge/wifi/airgradient");
       return driver.probeAirGradient(address);
     },
   },

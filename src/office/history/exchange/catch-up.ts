@@ -1,10 +1,10 @@
-import { equalBytes, toHex } from "../../../base/bytes/bytes.ts";
-import type { NodeId } from "../../../base/id.ts";
-import { atMost, pause } from "../../../base/time/deadline.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { FeatureContext } from "../../../feature/feature.ts";
-import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
-import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
+import { equalBytes, toHex } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { atMost, pause } from "#base/time/deadline";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Peer } from "#mesh/protocol/overlay/messages";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import { nodeViews } from "../../nodes/nodes.ts";
 import type { Recorder } from "../recorder.ts";
 import type { SegmentRow } from "../storage/file-port.ts";

@@ -1,8 +1,8 @@
-import { compareBytes } from "../../../base/bytes/bytes.ts";
-import { bytes, many, oneOf, record, uint } from "../../../base/bytes/tlv.ts";
-import type { NodeId } from "../../../base/id.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import { nodeIdField } from "../../../mesh/tables/own-table.ts";
+import { compareBytes } from "#base/bytes/bytes";
+import { bytes, many, oneOf, record, uint } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import { nodeIdField } from "#mesh/tables/own-table";
 import { SERIES_PER_ORIGIN_MAX } from "../storage/series-index.ts";
 import { TIERS, type Tier } from "../storage/tiers.ts";
 

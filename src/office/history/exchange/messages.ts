@@ -1,8 +1,8 @@
-import type { RecordOf } from "../../../base/bytes/tlv.ts";
-import { bytes, many, nested, oneOf, optional, record, uint } from "../../../base/bytes/tlv.ts";
-import type { Result } from "../../../base/result.ts";
-import { ok } from "../../../base/result.ts";
-import { nodeIdField } from "../../../mesh/tables/own-table.ts";
+import type { RecordOf } from "#base/bytes/tlv";
+import { bytes, many, nested, oneOf, optional, record, uint } from "#base/bytes/tlv";
+import type { Result } from "#base/result";
+import { ok } from "#base/result";
+import { nodeIdField } from "#mesh/tables/own-table";
 import { SEGMENT_BYTES_MAX } from "../storage/segment.ts";
 import { PLANS, TIERS } from "../storage/tiers.ts";
 import { HASH_BYTES, type SpanId } from "./manifest.ts";

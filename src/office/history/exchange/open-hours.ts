@@ -1,8 +1,8 @@
-import type { NodeId } from "../../../base/id.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { FeatureContext } from "../../../feature/feature.ts";
-import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
-import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
+import type { NodeId } from "#base/id";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Peer } from "#mesh/protocol/overlay/messages";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import { unreachedMs } from "../../nodes/contact.ts";
 import { nodeViews } from "../../nodes/nodes.ts";
 import type { Recorder } from "../recorder.ts";

@@ -1,9 +1,9 @@
-import { fromHex, toHex } from "../../../base/bytes/bytes.ts";
-import type { NodeId } from "../../../base/id.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import type { Entry } from "../../../mesh/protocol/replica/entry.ts";
-import type { Replica } from "../../../mesh/protocol/replica/replica.ts";
-import type { WriteContext } from "../../../mesh/tables/table.ts";
+import { fromHex, toHex } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import type { WriteContext } from "#mesh/tables/table";
 import { PLANS, TIERS, type Tier } from "../storage/tiers.ts";
 import { historyTable, lastHistoryTable, removedHistoryTable } from "../tables.ts";
 import type { SegmentServer } from "./segment-server.ts";

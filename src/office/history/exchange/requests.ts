@@ -1,8 +1,8 @@
-import type { NodeId } from "../../../base/id.ts";
-import { SECOND_MS } from "../../../base/time/time.ts";
-import { TokenBucket } from "../../../base/token-bucket.ts";
-import type { NodeContext } from "../../../mesh/node-context.ts";
-import type { Peer } from "../../../mesh/protocol/overlay/messages.ts";
+import type { NodeId } from "#base/id";
+import { SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import type { NodeContext } from "#mesh/node-context";
+import type { Peer } from "#mesh/protocol/overlay/messages";
 import {
   decodeHistoryMessage,
   encodeHistoryMessage,

@@ -1,6 +1,6 @@
-import { toHex } from "../../../base/bytes/bytes.ts";
-import type { Hash } from "../../../base/rendezvous.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { toHex } from "#base/bytes/bytes";
+import type { Hash } from "#base/rendezvous";
+import type { Millis } from "#base/time/time";
 import type { HistoryFile, SegmentHead } from "../storage/file-port.ts";
 import { encodeSegment, SEGMENT_BYTES_MAX } from "../storage/segment.ts";
 import type { SegmentStore } from "../storage/segment-store.ts";

@@ -1,5 +1,5 @@
-import { isBooleanKind, type Kind } from "../../../base/readings/kind.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { isBooleanKind, type Kind } from "#base/readings/kind";
+import type { Millis } from "#base/time/time";
 import { PLANS, type Tier } from "./tiers.ts";
 
 /** The readings of a period that begins at `atMs`. Values are in steps, see `toSteps`. */

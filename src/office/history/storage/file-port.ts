@@ -1,6 +1,6 @@
-import type { Result } from "../../../base/result.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import type { StoreFailure } from "../../../mesh/store/port.ts";
+import type { Result } from "#base/result";
+import type { Millis } from "#base/time/time";
+import type { StoreFailure } from "#mesh/store/port";
 import type { SeriesName } from "./segment.ts";
 import type { Tier } from "./tiers.ts";
 

@@ -1,14 +1,8 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
-import type { Millis } from "../../../base/time/time.ts";
-import {
-  downgrade,
-  migrate,
-  named,
-  repairVersion,
-  type Step,
-} from "../../../mesh/store/migrations.ts";
-import { pin } from "../../../mesh/store/pin.ts";
+import type { Millis } from "#base/time/time";
+import { downgrade, migrate, named, repairVersion, type Step } from "#mesh/store/migrations";
+import { pin } from "#mesh/store/pin";
 import type { DayRow, HistoryBatch, Seal, SegmentHead, SegmentId, TierSize } from "./file-port.ts";
 import type { SeriesName } from "./segment.ts";
 import { PLANS, REPORT_DAYS, TIERS } from "./tiers.ts";

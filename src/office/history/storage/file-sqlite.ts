@@ -1,16 +1,16 @@
 import { chmodSync, closeSync, existsSync, openSync, rmSync, statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import SQLite, { type Database } from "better-sqlite3";
-import type { Log } from "../../../base/log.ts";
-import { err, ok, type Result } from "../../../base/result.ts";
-import type { Millis } from "../../../base/time/time.ts";
-import { copyDatabase } from "../../../mesh/store/copy.ts";
-import { codeOf, failureOf, invalidatesConnection } from "../../../mesh/store/failure.ts";
-import { repairWriteVersion } from "../../../mesh/store/header.ts";
-import { pin, readPragma, setPragma } from "../../../mesh/store/pin.ts";
-import type { Copyable, StoreFailure } from "../../../mesh/store/port.ts";
-import { FILE_ENDS, quarantine } from "../../../mesh/store/quarantine.ts";
-import { fileIdOf } from "../../../mesh/store/sqlite.ts";
+import type { Log } from "#base/log";
+import { err, ok, type Result } from "#base/result";
+import type { Millis } from "#base/time/time";
+import { copyDatabase } from "#mesh/store/copy";
+import { codeOf, failureOf, invalidatesConnection } from "#mesh/store/failure";
+import { repairWriteVersion } from "#mesh/store/header";
+import { pin, readPragma, setPragma } from "#mesh/store/pin";
+import type { Copyable, StoreFailure } from "#mesh/store/port";
+import { FILE_ENDS, quarantine } from "#mesh/store/quarantine";
+import { fileIdOf } from "#mesh/store/sqlite";
 import type {
   DayRow,
   Exemption,

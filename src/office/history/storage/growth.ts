@@ -1,4 +1,4 @@
-import { type Clock, DAY_MS } from "../../../base/time/time.ts";
+import { type Clock, DAY_MS } from "#base/time/time";
 import type { HistoryFile, TierSize } from "./file-port.ts";
 import type { RetentionLimits } from "./retention.ts";
 import type { SeriesName } from "./segment.ts";

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../base/time/time.ts";
+import type { Millis } from "#base/time/time";
 import type { Bucket } from "./bucket.ts";
 
 const FIELDS = 5;

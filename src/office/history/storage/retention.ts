@@ -1,6 +1,6 @@
-import type { NodeId } from "../../../base/id.ts";
-import { type Hash, rendezvous } from "../../../base/rendezvous.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { type Hash, rendezvous } from "#base/rendezvous";
+import type { Millis } from "#base/time/time";
 import type { NodeNaming } from "../../nodes/naming.ts";
 import type { SeriesName } from "./segment.ts";
 import { PLANS, type Tier } from "./tiers.ts";

@@ -1,5 +1,5 @@
-import type { Hash } from "../../../base/rendezvous.ts";
-import { CLOCK_SET_S, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { Hash } from "#base/rendezvous";
+import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
 import type { OpenHour } from "../readings.ts";
 import { type Bucket, mergeReadings, rollUp } from "./bucket.ts";
 import type { HistoryFile, Seal, SegmentRow } from "./file-port.ts";

@@ -1,9 +1,9 @@
-import { attempt, ByteReader, ByteWriter } from "../../../base/bytes/byte-stream.ts";
-import { fromUtf8, utf8 } from "../../../base/bytes/bytes.ts";
-import { type NodeId, parseNodeId } from "../../../base/id.ts";
-import { isKind, isPlausible, type Kind } from "../../../base/readings/kind.ts";
-import { err, ok, type Result } from "../../../base/result.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
+import { fromUtf8, utf8 } from "#base/bytes/bytes";
+import { type NodeId, parseNodeId } from "#base/id";
+import { isKind, isPlausible, type Kind } from "#base/readings/kind";
+import { err, ok, type Result } from "#base/result";
+import type { Millis } from "#base/time/time";
 import { type Bucket, fromSteps } from "./bucket.ts";
 import { PackedBuckets } from "./packed-buckets.ts";
 import { PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";

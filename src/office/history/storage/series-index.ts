@@ -1,5 +1,5 @@
-import type { NodeId } from "../../../base/id.ts";
-import type { Millis } from "../../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import type { Millis } from "#base/time/time";
 import { decodeJournal, type JournalReading, OpenHour } from "../readings.ts";
 import type { HistoryFile, NumberedSeries } from "./file-port.ts";
 import { BUCKETS_MAX, type SeriesName } from "./segment.ts";

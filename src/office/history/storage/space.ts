@@ -1,4 +1,4 @@
-import type { NodeId } from "../../../base/id.ts";
+import type { NodeId } from "#base/id";
 import {
   CLOCK_SET_S,
   type Clock,
@@ -6,8 +6,8 @@ import {
   MINUTE_MS,
   type Millis,
   SECOND_MS,
-} from "../../../base/time/time.ts";
-import { instant } from "../../../feature/fields.ts";
+} from "#base/time/time";
+import { instant } from "#feature/fields";
 import type { HistorySpaceDocument } from "../../status/schemas.ts";
 import type { OriginClocks } from "../origin-clocks.ts";
 import type { Steps } from "../slices.ts";

@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 
 /** The resolution of stored readings: each reading, minutes, or hours. */
 export type Tier = "raw" | "minute" | "hour";

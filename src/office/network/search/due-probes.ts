@@ -1,5 +1,5 @@
-import { isIpv4, isLinkLocal } from "../../../base/ip.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { isIpv4, isLinkLocal } from "#base/ip";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { AWAKE_MS, type KnownHost } from "./known-host.ts";
 import type { HostRules } from "./known-hosts.ts";
 

@@ -1,5 +1,5 @@
-import { setNewest } from "../../../base/set-newest.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { setNewest } from "#base/set-newest";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** Waiting hints. A flood pushes the oldest out, and the sweep finds their hosts. A guess. */
 const WAITING_MAX = 32;

@@ -1,6 +1,6 @@
-import { HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "../../../base/time/time.ts";
-import { TokenBucket } from "../../../base/token-bucket.ts";
-import type { NodeContext } from "../../../mesh/node-context.ts";
+import { HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import type { NodeContext } from "#mesh/node-context";
 import { Coverage } from "../coverage.ts";
 import { type HostReport, reportsByMac } from "../reports.ts";
 import { type HostRecord, hostTable, MAKER_LENGTH_MAX, VERSION_MAX } from "../tables.ts";

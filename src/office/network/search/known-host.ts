@@ -1,5 +1,5 @@
-import { isIpv4, isLinkLocal } from "../../../base/ip.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { isIpv4, isLinkLocal } from "#base/ip";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { HostReport } from "../reports.ts";
 import { HOST_IPS_MAX, type HostRecord } from "../tables.ts";
 

@@ -1,4 +1,4 @@
-import { HOUR_MS, MINUTE_MS, type Millis } from "../../../base/time/time.ts";
+import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { PresenceSpans } from "../host-views.ts";
 import type { HostReport } from "../reports.ts";
 import { KnownHost } from "./known-host.ts";

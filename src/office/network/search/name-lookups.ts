@@ -1,8 +1,8 @@
-import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
-import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
-import type { Counters } from "../../../base/counters.ts";
-import { isIpv4 } from "../../../base/ip.ts";
-import { HOUR_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { Counters } from "#base/counters";
+import { isIpv4 } from "#base/ip";
+import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Neighbour } from "#firmware-bridge/network/neighbour";
+import type { LocalNetworks } from "#firmware-bridge/network/port";
 import { isPlainLabel, REJECTED_NAMES } from "../names.ts";
 import type { FoundName } from "../schemas.ts";
 import type { KnownHost } from "./known-host.ts";

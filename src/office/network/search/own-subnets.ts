@@ -1,7 +1,7 @@
-import type { Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
-import type { OwnAddress } from "../../../../firmware-bridge/src/network/port.ts";
-import { groupBy } from "../../../base/group-by.ts";
-import { addressRange, isInSubnet, isIpv4, isLinkLocal } from "../../../base/ip.ts";
+import { groupBy } from "#base/group-by";
+import { addressRange, isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
+import type { Neighbour } from "#firmware-bridge/network/neighbour";
+import type { OwnAddress } from "#firmware-bridge/network/port";
 import { isHostAddress } from "./sweep.ts";
 
 /** RFC 1918, and the unique local addresses of RFC 4193. */

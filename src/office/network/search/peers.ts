@@ -1,6 +1,6 @@
-import type { NodeId } from "../../../base/id.ts";
-import { type Hash, rendezvous } from "../../../base/rendezvous.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import type { NodeId } from "#base/id";
+import { type Hash, rendezvous } from "#base/rendezvous";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { SubnetMember } from "../coverage.ts";
 import { VIRTUAL_ROUTER } from "./known-host.ts";
 import type { KnownHosts } from "./known-hosts.ts";

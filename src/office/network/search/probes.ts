@@ -1,6 +1,6 @@
-import { AGE_SLACK_MS, type Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
-import { type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import { TokenBucket } from "../../../base/token-bucket.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import { AGE_SLACK_MS, type Neighbour } from "#firmware-bridge/network/neighbour";
 
 /** The kernel asks this often, a second apart (`mcast_solicit` in arp(7)). */
 const BROADCASTS_MAX = 3;

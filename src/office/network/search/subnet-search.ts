@@ -1,9 +1,9 @@
-import { deviceIp, type Neighbour } from "../../../../firmware-bridge/src/network/neighbour.ts";
-import type { LocalNetworks } from "../../../../firmware-bridge/src/network/port.ts";
-import { isLinkLocal } from "../../../base/ip.ts";
-import type { Hash } from "../../../base/rendezvous.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
-import type { NodeContext } from "../../../mesh/node-context.ts";
+import { isLinkLocal } from "#base/ip";
+import type { Hash } from "#base/rendezvous";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { deviceIp, type Neighbour } from "#firmware-bridge/network/neighbour";
+import type { LocalNetworks } from "#firmware-bridge/network/port";
+import type { NodeContext } from "#mesh/node-context";
 import { silentNodes } from "../../nodes/contact.ts";
 import { Coverage, membersBySubnet } from "../coverage.ts";
 import { type HostReport, reportsByMac } from "../reports.ts";

@@ -1,6 +1,6 @@
-import { isInSubnet, isIpv4 } from "../../../base/ip.ts";
-import { type Random, randomInt } from "../../../base/random.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../base/time/time.ts";
+import { isInSubnet, isIpv4 } from "#base/ip";
+import { type Random, randomInt } from "#base/random";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** A /22. Larger subnets are mostly empty, and a sweep would take hours. */
 const WHOLE_COUNT_MAX = 1_024;

@@ -1,6 +1,6 @@
 // The findings of a report in sentences, for the page, the command and the weekly summary.
 
-import { localTime } from "../../../base/time/week.ts";
+import { localTime } from "#base/time/week";
 
 export const FINDING_TYPES = [
   "gaps",

@@ -1,6 +1,6 @@
 import { Temporal } from "temporal-polyfill";
-import type { Millis } from "../../../base/time/time.ts";
-import { localTime, timeOnDay } from "../../../base/time/week.ts";
+import type { Millis } from "#base/time/time";
+import { localTime, timeOnDay } from "#base/time/week";
 
 export const PERIOD_PATTERN = "^((last|this)-(week|month)|20\\d\\d-W?\\d\\d)$";
 

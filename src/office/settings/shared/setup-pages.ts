@@ -1,4 +1,4 @@
-import type { SetupPage } from "../../../base/problems/problem-types.ts";
+import type { SetupPage } from "#base/problems/problem-types";
 
 /**
  * The pages of Setup, and the sections of each in their order. A section is a key of the office's

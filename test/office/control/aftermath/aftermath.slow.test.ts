@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { playAftermath } from "./aftermath.ts";
 import { DEGC, HeatedRooms, PLUGS } from "./heated-rooms.ts";
 

@@ -1,11 +1,11 @@
 // Random failures of three Pis and their network, and a judge that looks after each one.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { pick, randomInt, SeededRandom } from "../../../../src/base/random.ts";
-import type { Switched } from "../../../../src/base/readings/output.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { unreachedNodes } from "../../../../src/office/nodes/contact.ts";
-import type { MemoryPi } from "../../../support/memory-office.ts";
+import { pick, randomInt, SeededRandom } from "#base/random";
+import type { Switched } from "#base/readings/output";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { unreachedNodes } from "#office/nodes/contact";
+import type { MemoryPi } from "#test/support/memory-office";
 import { DEGC, type HeatedRoom, HeatedRooms, PLUGS, SHORTEST_MS } from "./heated-rooms.ts";
 
 const FAILURES_PER_SEED = 3;

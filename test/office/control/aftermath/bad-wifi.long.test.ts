@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HOUR_MS } from "../../../../src/base/time/time.ts";
+import { HOUR_MS } from "#base/time/time";
 import { runWithLoss } from "./bad-wifi.ts";
 
 for (const count of [2, 3, 8]) {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { controlFeature } from "../../../../src/office/control/feature.ts";
-import { devicesFeature } from "../../../../src/office/devices/feature.ts";
-import type { MemoryPi } from "../../../support/memory-office.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { controlFeature } from "#office/control/feature";
+import { devicesFeature } from "#office/devices/feature";
+import type { MemoryPi } from "#test/support/memory-office";
 import { runWithLoss, steadyOffice } from "./bad-wifi.ts";
 
 const servedBy = (pis: readonly MemoryPi[]) =>

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { devicesFeature } from "../../../../src/office/devices/feature.ts";
-import { silentNodes } from "../../../../src/office/nodes/contact.ts";
-import { roomsFeature } from "../../../../src/office/rooms/feature.ts";
-import { NORMAL_CONDITIONS } from "../../../simulator/network.ts";
-import { MemoryOffice } from "../../../support/memory-office.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { devicesFeature } from "#office/devices/feature";
+import { silentNodes } from "#office/nodes/contact";
+import { roomsFeature } from "#office/rooms/feature";
+import { NORMAL_CONDITIONS } from "#test/simulator/network";
+import { MemoryOffice } from "#test/support/memory-office";
 import { MODELS } from "../plug-office.ts";
 
 /**

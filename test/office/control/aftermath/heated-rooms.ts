@@ -1,12 +1,12 @@
 // Three Pis, and rooms with a heater on a plug. The drivers are the real ones.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { controlFeature } from "../../../../src/office/control/feature.ts";
-import { historyFeature } from "../../../../src/office/history/feature.ts";
-import { roomsFeature } from "../../../../src/office/rooms/feature.ts";
-import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../../support/memory-office.ts";
-import { StandInPlug } from "../../../support/stand-ins/plugs.ts";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { controlFeature } from "#office/control/feature";
+import { historyFeature } from "#office/history/feature";
+import { roomsFeature } from "#office/rooms/feature";
+import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "#test/support/memory-office";
+import { StandInPlug } from "#test/support/stand-ins/plugs";
 import { MODELS } from "../plug-office.ts";
 
 /** The shortest run and the shortest pause. */

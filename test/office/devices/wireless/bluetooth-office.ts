@@ -1,9 +1,9 @@
 import type { TestContext } from "node:test";
-import type { Advertisement } from "../../../../firmware-bridge/src/bluetooth/advertisement.ts";
-import { SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { ReadingDocument } from "../../../../src/office/rooms/schemas.ts";
-import { MemoryOffice, type MemoryPi } from "../../../support/memory-office.ts";
-import { StandInAir } from "../../../support/stand-ins/radio.ts";
+import { SECOND_MS } from "#base/time/time";
+import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import { MemoryOffice, type MemoryPi } from "#test/support/memory-office";
+import { StandInAir } from "#test/support/stand-ins/radio";
 
 // A Pi loads these when it needs them, which takes real time and no virtual time.
 for (const file of ["sensors/scan/scan", "bluetooth/driver", "wireless/wireless-sensor"]) {

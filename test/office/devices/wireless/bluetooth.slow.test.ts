@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { deviceChange, removalChanges } from "../../../../src/office/devices/changes.ts";
-import { hearingPis } from "../../../../src/office/devices/devices.ts";
-import type { DeviceDocument, FoundDocument } from "../../../../src/office/devices/schemas.ts";
-import { sampleRows } from "../../../../src/office/devices/stored-readings.ts";
-import { heardTable } from "../../../../src/office/devices/tables.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange, removalChanges } from "#office/devices/changes";
+import { hearingPis } from "#office/devices/devices";
+import type { DeviceDocument, FoundDocument } from "#office/devices/schemas";
+import { sampleRows } from "#office/devices/stored-readings";
+import { heardTable } from "#office/devices/tables";
 import {
   addressOf,
   contact,
   lockedThermometer,
   scanResponse,
   thermometer,
-} from "../../../support/stand-ins/radio.ts";
+} from "#test/support/stand-ins/radio";
 import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 
 const mac = addressOf(1);

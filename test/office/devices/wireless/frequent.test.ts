@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import "../../../../firmware-bridge/src/mqtt/sensor.ts";
-import { SECOND_MS } from "../../../../src/base/time/time.ts";
-import { deviceChange } from "../../../../src/office/devices/changes.ts";
-import { devicesFeature } from "../../../../src/office/devices/feature.ts";
-import { roomsFeature } from "../../../../src/office/rooms/feature.ts";
-import { MemoryOffice } from "../../../support/memory-office.ts";
-import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../../support/stand-ins/zigbee.ts";
-import { ZigbeeDevice } from "../../../support/stand-ins/zigbee-devices.ts";
+import "#firmware-bridge/mqtt/sensor";
+import { SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import { devicesFeature } from "#office/devices/feature";
+import { roomsFeature } from "#office/rooms/feature";
+import { MemoryOffice } from "#test/support/memory-office";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "#test/support/stand-ins/zigbee";
+import { ZigbeeDevice } from "#test/support/stand-ins/zigbee-devices";
 
 /** Four Pis and a Zigbee device that has sent its temperature every 10 s for 90 s. */
 async function officeWith(context: TestContext, model: Parameters<typeof announceZigbee>[3]) {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import type { Advertisement } from "../../../../firmware-bridge/src/bluetooth/advertisement.ts";
-import { SeededRandom } from "../../../../src/base/random.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { deviceChange } from "../../../../src/office/devices/changes.ts";
-import { readingsIn } from "../../../../src/office/devices/stored-readings.ts";
-import { addressOf, contact, thermometer } from "../../../support/stand-ins/radio.ts";
+import { SeededRandom } from "#base/random";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
+import { deviceChange } from "#office/devices/changes";
+import { readingsIn } from "#office/devices/stored-readings";
+import { addressOf, contact, thermometer } from "#test/support/stand-ins/radio";
 import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 
 interface LossyOffice {

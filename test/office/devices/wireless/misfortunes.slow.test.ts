@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import "../../../../firmware-bridge/src/mqtt/sensor.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { deviceChange } from "../../../../src/office/devices/changes.ts";
-import type { ReadingDocument, RoomDocument } from "../../../../src/office/rooms/schemas.ts";
-import { addressOf, contact } from "../../../support/stand-ins/radio.ts";
-import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../../support/stand-ins/zigbee.ts";
+import "#firmware-bridge/mqtt/sensor";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { deviceChange } from "#office/devices/changes";
+import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
+import { addressOf, contact } from "#test/support/stand-ins/radio";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "#test/support/stand-ins/zigbee";
 import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 
 const mac = addressOf(1);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { percent } from "../../../simulator/studies/study.ts";
+import { percent } from "#test/simulator/studies/study";
 import { comfortOf, PLACES, WALLS } from "./two-masses.ts";
 
 for (const place of PLACES) {

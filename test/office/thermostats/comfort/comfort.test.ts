@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS } from "../../../../src/base/time/time.ts";
+import { MINUTE_MS } from "#base/time/time";
 import { comfortOf } from "./two-masses.ts";
 
 test("a room is warm on each morning of two weeks in January, for 10 % less energy", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { modeChange } from "../../../../src/office/thermostats/changes.ts";
-import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
-import { MemoryOffice } from "../../../support/memory-office.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { modeChange } from "#office/thermostats/changes";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { MemoryOffice } from "#test/support/memory-office";
 import { ADDRESS } from "../../control/plug-office.ts";
 
 const TUESDAY_AT_FIVE_MS = Date.UTC(2026, 0, 6, 5);

@@ -2,16 +2,16 @@
 // default settings and bounds. Its thermometer rounds to 0.1 °C, and has the default filter.
 
 import { readFileSync } from "node:fs";
-import { delta } from "../../../../firmware-bridge/src/sensors/filters/filter-stages.ts";
-import { KINDS } from "../../../../src/base/readings/kind.ts";
-import type { Switched } from "../../../../src/base/readings/output.ts";
-import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { hoursOf, workingPeriod } from "../../../../src/base/time/week.ts";
-import { type Decision, decide } from "../../../../src/office/control/decide.ts";
-import type { OutputPolicy } from "../../../../src/office/control/inputs.ts";
-import { resolve } from "../../../../src/office/settings/resolve.ts";
-import { aimOf, type ThermostatFacts } from "../../../../src/office/thermostats/aim.ts";
-import { outputConfig, sensorConfig } from "../../../support/devices.ts";
+import { KINDS } from "#base/readings/kind";
+import type { Switched } from "#base/readings/output";
+import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { hoursOf, workingPeriod } from "#base/time/week";
+import { delta } from "#firmware-bridge/sensors/filters/filter-stages";
+import { type Decision, decide } from "#office/control/decide";
+import type { OutputPolicy } from "#office/control/inputs";
+import { resolve } from "#office/settings/resolve";
+import { aimOf, type ThermostatFacts } from "#office/thermostats/aim";
+import { outputConfig, sensorConfig } from "#test/support/devices";
 
 export const PLACES = ["sand-point", "greensboro"] as const;
 /** Heat capacities in J/K. */

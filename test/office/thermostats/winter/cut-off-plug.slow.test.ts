@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { controlFeature } from "../../../../src/office/control/feature.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { controlFeature } from "#office/control/feature";
 import { heatedByPlug } from "../../control/plug-office.ts";
 
 test("cooling waits for a heater that the other half of a divided office has left on", async (context) => {

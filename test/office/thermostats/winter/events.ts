@@ -1,20 +1,10 @@
 // The orders of people and the misfortunes of the simulated winter.
-import type { Change } from "../../../../src/base/change.ts";
-import {
-  DAY_MS,
-  HOUR_MS,
-  MINUTE_MS,
-  type Millis,
-  SECOND_MS,
-} from "../../../../src/base/time/time.ts";
-import { Refused } from "../../../../src/feature/operation.ts";
-import { targetChange } from "../../../../src/office/rooms/changes.ts";
-import {
-  modeChange,
-  presetChange,
-  usualChanges,
-} from "../../../../src/office/thermostats/changes.ts";
-import type { StandInPlug } from "../../../support/stand-ins/plugs.ts";
+import type { Change } from "#base/change";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { Refused } from "#feature/operation";
+import { targetChange } from "#office/rooms/changes";
+import { modeChange, presetChange, usualChanges } from "#office/thermostats/changes";
+import type { StandInPlug } from "#test/support/stand-ins/plugs";
 import { handOf } from "./expected.ts";
 import type { WinterOffice } from "./winter-office.ts";
 import { type Device, dayAt, type Pi, type Room, type Today } from "./world.ts";

@@ -1,7 +1,7 @@
 // The state that a device must have, by `docs/control.md` and `docs/internals/control.md`.
 // It is written apart from the product.
-import type { Switched } from "../../../../src/base/readings/output.ts";
-import { HOUR_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import type { Switched } from "#base/readings/output";
+import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import {
   type Device,
   dayAt,

@@ -1,6 +1,6 @@
 // The laws of the simulated winter, with the times of `docs/internals/control.md`.
-import { HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { ThermostatDocument } from "../../../../src/office/thermostats/schemas.ts";
+import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import {
   type Expected,
   expectedOf,

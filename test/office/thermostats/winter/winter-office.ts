@@ -12,16 +12,16 @@
 // the mesh protocol are off, and the Pis keep no history.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import { pick, SeededRandom } from "../../../../src/base/random.ts";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { Feature } from "../../../../src/feature/feature.ts";
-import { askFeature } from "../../../../src/office/ask/feature.ts";
-import { controlFeature } from "../../../../src/office/control/feature.ts";
-import { historyFeature } from "../../../../src/office/history/feature.ts";
-import { reportFeature } from "../../../../src/office/report/feature.ts";
-import { modeChange, usualChanges } from "../../../../src/office/thermostats/changes.ts";
-import { STARTED_WALL_MS } from "../../../simulator/clock.ts";
-import { MemoryOffice, OFFICE_FEATURES } from "../../../support/memory-office.ts";
+import { pick, SeededRandom } from "#base/random";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Feature } from "#feature/feature";
+import { askFeature } from "#office/ask/feature";
+import { controlFeature } from "#office/control/feature";
+import { historyFeature } from "#office/history/feature";
+import { reportFeature } from "#office/report/feature";
+import { modeChange, usualChanges } from "#office/thermostats/changes";
+import { STARTED_WALL_MS } from "#test/simulator/clock";
+import { MemoryOffice, OFFICE_FEATURES } from "#test/support/memory-office";
 import { MODELS } from "../../control/plug-office.ts";
 import { Events } from "./events.ts";
 import { SENSOR_MS } from "./expected.ts";

@@ -1,6 +1,6 @@
 // Plays whole winters for 10 minutes. WINTER_SEED=7 plays only that one.
 import test from "node:test";
-import { MINUTE_MS, SECOND_MS } from "../../../../src/base/time/time.ts";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { playWinter } from "./winter-office.ts";
 
 const SPAN_MS = 10 * MINUTE_MS;

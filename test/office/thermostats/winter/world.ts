@@ -1,8 +1,8 @@
 // The true world of the simulated winter. The judge sees this, and nothing inside a Pi.
-import type { Switched } from "../../../../src/base/readings/output.ts";
-import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { MemoryPi } from "../../../support/memory-office.ts";
-import type { RelayChange, StandInPlug } from "../../../support/stand-ins/plugs.ts";
+import type { Switched } from "#base/readings/output";
+import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { MemoryPi } from "#test/support/memory-office";
+import type { RelayChange, StandInPlug } from "#test/support/stand-ins/plugs";
 
 export const NEVER = Number.NEGATIVE_INFINITY;
 

@@ -1,9 +1,9 @@
-import type { NodeId } from "../../../../src/base/id.ts";
-import { type Random, randomInt } from "../../../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import type { FrameCodec } from "../../../../src/mesh/protocol/overlay/codec.ts";
-import type { Message } from "../../../../src/mesh/protocol/overlay/messages.ts";
-import type { OverlayEvent } from "../../../../src/mesh/protocol/overlay/overlay.ts";
+import type { NodeId } from "#base/id";
+import { type Random, randomInt } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { FrameCodec } from "#mesh/protocol/overlay/codec";
+import type { Message } from "#mesh/protocol/overlay/messages";
+import type { OverlayEvent } from "#mesh/protocol/overlay/overlay";
 import type { Names } from "./names.ts";
 import { areTexts, type Body } from "./protocol.ts";
 import type { Timing } from "./timing.ts";

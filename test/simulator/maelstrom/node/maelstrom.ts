@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
-import { SeededRandom } from "../../../../src/base/random.ts";
+import { SeededRandom } from "#base/random";
 import { Server } from "./server.ts";
 import { SETTINGS } from "./settings.ts";
 import { WORKLOADS } from "./workloads.ts";

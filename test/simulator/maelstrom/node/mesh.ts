@@ -1,16 +1,13 @@
-import { toHex, utf8 } from "../../../../src/base/bytes/bytes.ts";
-import type { NodeId } from "../../../../src/base/id.ts";
-import { type Random, randomInt } from "../../../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import { createFrameCodec } from "../../../../src/mesh/protocol/overlay/codec.ts";
-import type { OverlayEffect } from "../../../../src/mesh/protocol/overlay/effects.ts";
-import { Overlay, type OverlayEvent } from "../../../../src/mesh/protocol/overlay/overlay.ts";
-import {
-  createEntryCodec,
-  IdentityTable,
-} from "../../../../src/mesh/protocol/replica/entry-codec.ts";
-import { Replica } from "../../../../src/mesh/protocol/replica/replica.ts";
-import { EntryWriter } from "../../../../src/mesh/protocol/replica/writer.ts";
+import { toHex, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
+import { type Random, randomInt } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { createFrameCodec } from "#mesh/protocol/overlay/codec";
+import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
+import { Overlay, type OverlayEvent } from "#mesh/protocol/overlay/overlay";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
+import { Replica } from "#mesh/protocol/replica/replica";
+import { EntryWriter } from "#mesh/protocol/replica/writer";
 import { Links } from "./links.ts";
 import { isSealed, Names, sealOf, sha256 } from "./names.ts";
 import type { Body } from "./protocol.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { equalBytes, utf8 } from "../../../../src/base/bytes/bytes.ts";
-import { type NodeId, nodeIdOfKey } from "../../../../src/base/id.ts";
-import type { Entry } from "../../../../src/mesh/protocol/replica/entry.ts";
+import { equalBytes, utf8 } from "#base/bytes/bytes";
+import { type NodeId, nodeIdOfKey } from "#base/id";
+import type { Entry } from "#mesh/protocol/replica/entry";
 
 export function sha256(bytes: Uint8Array): Uint8Array {
   return createHash("sha256").update(bytes).digest();

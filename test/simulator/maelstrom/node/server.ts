@@ -1,5 +1,5 @@
-import type { Random } from "../../../../src/base/random.ts";
-import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
+import type { Random } from "#base/random";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import { LINK_TYPES } from "./links.ts";
 import { Mesh } from "./mesh.ts";
 import { areTexts, type Body, ERROR, parseEnvelope, RequestError } from "./protocol.ts";

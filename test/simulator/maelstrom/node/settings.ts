@@ -1,8 +1,5 @@
-import { type Millis, SECOND_MS } from "../../../../src/base/time/time.ts";
-import {
-  DEFAULT_PARAMETERS,
-  type OverlayParameters,
-} from "../../../../src/mesh/protocol/overlay/parameters.ts";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overlay/parameters";
 
 /** The tuning of a run. */
 export interface Setting {

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../../src/base/time/time.ts";
+import type { Millis } from "#base/time/time";
 
 /** The clocks and timers of a process, which tests replace. */
 export interface Timing {

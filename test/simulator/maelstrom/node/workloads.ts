@@ -1,13 +1,9 @@
-import { fromUtf8, utf8 } from "../../../../src/base/bytes/bytes.ts";
-import { record, uint } from "../../../../src/base/bytes/tlv.ts";
-import type { NodeId } from "../../../../src/base/id.ts";
-import {
-  addToCounter,
-  counterValue,
-  type PnCounter,
-} from "../../../../src/mesh/protocol/crdt/pn-counter.ts";
-import { VALUE_BYTES_MAX } from "../../../../src/mesh/protocol/replica/entry.ts";
-import { ENTRIES_PER_ORIGIN_MAX } from "../../../../src/mesh/protocol/replica/origin-limits.ts";
+import { fromUtf8, utf8 } from "#base/bytes/bytes";
+import { record, uint } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
+import { addToCounter, counterValue, type PnCounter } from "#mesh/protocol/crdt/pn-counter";
+import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
+import { ENTRIES_PER_ORIGIN_MAX } from "#mesh/protocol/replica/origin-limits";
 import type { Mesh } from "./mesh.ts";
 import { type Body, ERROR, RequestError } from "./protocol.ts";
 
