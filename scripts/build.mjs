@@ -1,7 +1,15 @@
 // Builds everything into dist: tests, daemon, dashboard and the schema of watercooler.yaml.
 //   --without-tests  only what the Debian package needs, in little memory: for a Pi
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
@@ -60,7 +68,7 @@ const compileDescribing = () =>
 /** Imports such as "#base/id" lead to the sources. In compiled files they lead to compiled ones. */
 function mapImports() {
   const { type, imports } = JSON.parse(readFileSync("package.json", "utf8"));
-  const manifest = JSON.stringify({ type, imports }).replaceAll("*.ts", "*.js");
+  const manifest = JSON.stringify({ type, imports }).replaceAll('.ts"', '.js"');
   writeFileSync("dist/build/package.json", manifest);
 }
 
@@ -100,6 +108,7 @@ for (const own of [STAMP, SCHEMA, "dist/build", "dist/app", "dist/dashboard"]) {
 }
 // The stamp has the time of the start, so that a file changed during the build is built next time.
 const started = new Date();
+cpSync("src/locales", "dist/app/locales", { recursive: true });
 const parts = [];
 for (const together of isForPi ? [[page], [bundle], [compile]] : [[compile, bundle, page]]) {
   parts.push(...(await Promise.allSettled(together.map((part) => part()))));

@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
  * shows the same table.
  */
 const TABLE: Readonly<Record<string, readonly string[]>> = {
-  base: [],
+  base: ["locales"],
   mesh: [],
   "firmware-bridge": [],
   config: ["firmware-bridge"],
@@ -80,6 +80,7 @@ const PURE = ["src/feature", "src/base", "src/mesh/protocol", "src/office"];
 const IMPURE_FILES = [
   "src/base/http-request.ts",
   "src/base/built-file.ts",
+  "src/base/language/catalogue-files.ts",
   "src/base/optional-file.ts",
   "src/base/network/authorities.ts",
   "src/base/network/dispatcher.ts",
@@ -96,7 +97,7 @@ const IMPURE_FILES = [
 const IMPURE = [
   /from "node:/,
   // These libraries only check and convert values.
-  /from "(?![.#]|node:|(?:valibot|csv-stringify\/sync|ipaddr\.js|@scure\/base|temporal-polyfill)")[^"]+"/,
+  /from "(?![.#]|node:|(?:valibot|i18next|csv-stringify\/sync|ipaddr\.js|@scure\/base|temporal-polyfill)")[^"]+"/,
   /\bDate\.now\b|\bTemporal\.Now\b|\bnew Date\(\)/,
   /\bMath\.random\b/,
   /\b(setTimeout|setInterval|queueMicrotask|fetch)\(/,

@@ -5,8 +5,8 @@ import { readFile } from "node:fs/promises";
  * `dist/build` and use the same files.
  */
 export function builtFile(path: string): string {
-  const here = new URL(import.meta.url);
-  const bundle = here.pathname.includes("/dist/app/") ? here : new URL("../../../app/", here);
+  const here = import.meta.url;
+  const bundle = `${here.slice(0, here.lastIndexOf("/dist/"))}/dist/app/`;
   return decodeURIComponent(new URL(path, bundle).pathname);
 }
 
