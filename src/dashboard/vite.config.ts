@@ -51,9 +51,17 @@ export default defineConfig({
     chunkSizeWarningLimit: 2_500,
     // All browsers with this target support it.
     modulePreload: { polyfill: false },
-    // As a part of the main file, it would run only after the files that this imports.
     rolldownOptions: {
-      output: { codeSplitting: { groups: [{ name: "old-browser", test: /old-browser/ }] } },
+      output: {
+        codeSplitting: {
+          groups: [
+            // As a part of the main file, it would run only after the files that this imports.
+            { name: "old-browser", test: /old-browser/ },
+            // One request fetches all catalogues of a language.
+            { name: (path) => /src\/locales\/(?!en\/)([^/]+)\//.exec(path)?.[1] ?? null },
+          ],
+        },
+      },
     },
   },
 });

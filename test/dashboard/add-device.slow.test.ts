@@ -236,7 +236,7 @@ test("the other choices store what was typed, and a conflict is shown at its fie
   await add("Shelly plug", tasmota);
   await waitForText(page.locator(".field.wrong"), /Address.*"Tasmota plug" already uses/);
   await page.locator(".settings-menu summary").click();
-  await page.getByRole("radio", { name: "Português" }).check();
+  await page.getByRole("radio", { name: "Português" }).click();
   await waitForText(page.locator(".field.wrong"), /Endereço.*“Tasmota plug” já usa/);
   await unfold("Mais");
   await screenshot(page, "add-portuguese");

@@ -1,4 +1,4 @@
-import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { AccessOverlays } from "../access/account.tsx";
 import { ClosedOffice } from "../access/closed-office.tsx";
 import { applySettings, loadChoices, saveChoices, settingsWith } from "../browser/preferences.ts";
@@ -19,6 +19,7 @@ import { ProblemsContext, useProblemsFor } from "../problems/reader-problems.ts"
 import { OfficeView } from "../rooms/office-view.tsx";
 import { RoomView } from "../rooms/room-view.tsx";
 import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
+import { useLanguage } from "../texts/load-language.ts";
 import { createLocale, LocaleContext } from "../texts/locale.ts";
 import { Header } from "./header.tsx";
 
@@ -48,18 +49,9 @@ const WALL_IDLE_MS = 120_000;
 const LARGE_OFFICE_ROOMS = 40;
 
 export function App() {
-  const [choices, setChoices] = useState(loadChoices);
-  const { office, connection, events } = useOffice();
-  const { language, degrees, time_zone: zone } = office?.self ?? {};
-  const locale = useMemo(() => {
-    const settings = settingsWith(choices, { language, degrees });
-    return createLocale(
-      settings,
-      (chosen) => setChoices((before) => ({ ...before, ...chosen })),
-      zone,
-    );
-  }, [choices, language, degrees, zone]);
-  const { texts, settings } = locale;
+  const { office: liveOffice, connection, events } = useOffice();
+  const { locale, office } = useLocaleFor(liveOffice);
+  const { texts } = locale;
   const route = useRoute();
   const visitor = Screen === undefined ? "users" : "everybody";
   const user = useUser();
@@ -69,10 +61,6 @@ export function App() {
   const reader = isAdministrator && !isFullScreen ? "administrators" : visitor;
   const problems = useProblemsFor(reader, office);
   const source = office?.self.name ?? location.host;
-  useEffect(() => {
-    applySettings(settings);
-    saveChoices(choices);
-  }, [settings, choices]);
   useEffect(() => window.scrollTo(0, 0), [route.view, route.view === "setup" && route.page]);
   useReturnToWall(route);
 
@@ -173,6 +161,31 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
     default:
       return <OfficeView office={office} />;
   }
+}
+
+/** The reader's locale. The office first shows when its language is there, so no other flashes. */
+function useLocaleFor(office: LiveOffice | undefined) {
+  const [choices, setChoices] = useState(loadChoices);
+  const { language: wanted, degrees, theme } = settingsWith(choices, office?.self);
+  const { language, isLoading } = useLanguage(wanted);
+  const zone = office?.self.time_zone;
+  const locale = useMemo(
+    () =>
+      createLocale(
+        { language, degrees, theme },
+        (chosen) => setChoices((before) => ({ ...before, ...chosen })),
+        zone,
+      ),
+    [language, degrees, theme, zone],
+  );
+  useEffect(() => {
+    applySettings(locale.settings);
+    saveChoices(choices);
+  }, [locale, choices]);
+
+  const isShown = useRef(false);
+  isShown.current ||= office !== undefined && !isLoading;
+  return { locale, office: isShown.current ? office : undefined };
 }
 
 /** People can open a room on a wall screen. Nobody has to go back. */

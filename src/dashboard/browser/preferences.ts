@@ -1,8 +1,9 @@
+import { LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
 import { readStored, store } from "./storage.ts";
 
 /** How the page looks in this browser. */
 export interface PageSettings {
-  readonly language: "en" | "pt";
+  readonly language: LanguageCode;
   readonly degrees: "C" | "F";
   readonly theme: "auto" | "light" | "dark";
 }
@@ -14,7 +15,7 @@ type Values = Readonly<Record<string, unknown>>;
 
 const STORAGE_KEY = "watercooler.choices";
 const ALLOWED = {
-  language: ["en", "pt"],
+  language: LANGUAGE_CODES,
   degrees: ["C", "F"],
   theme: ["auto", "light", "dark"],
 } as const;
@@ -53,7 +54,7 @@ export function applySettings({ language, theme }: PageSettings): void {
   document.documentElement.dataset.theme = theme;
 }
 
-function browserLanguage(): "en" | "pt" {
-  const languages = navigator.languages.map((tag) => tag.toLowerCase().slice(0, 2));
-  return languages.find((tag) => tag === "en" || tag === "pt") === "pt" ? "pt" : "en";
+function browserLanguage(): LanguageCode {
+  const languages = navigator.languages.map((tag) => tag.toLowerCase().split("-")[0]);
+  return languages.flatMap((tag) => LANGUAGE_CODES.filter((code) => code === tag))[0] ?? "en";
 }
