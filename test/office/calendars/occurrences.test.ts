@@ -54,6 +54,13 @@ test("a series keeps its time of day, without its removed, moved and cancelled d
   assert.equal(spansOf(`${AT_NINE}|TRANSP:TRANSPARENT`, "DTSTART:20260327T090000Z"), "");
 });
 
+test("a series that ends on a date includes that day, and not the next", () => {
+  assert.equal(spansOf(`${DAILY};UNTIL=20260328`), "27T09-27T10 28T09-28T10");
+
+  const wholeDays = "DTSTART;VALUE=DATE:20260327|RRULE:FREQ=DAILY;UNTIL=20260328";
+  assert.equal(spansOf(wholeDays), "27T00-28T00 28T00-29T00");
+});
+
 test("titles are short, and only those of public events are read, if they are wanted", () => {
   const titles = (...events: string[]) => read(events).bookings.map(({ title }) => title);
   const alarm = "BEGIN:VALARM|SUMMARY:Ring|DURATION:PT5M|END:VALARM";
