@@ -7,7 +7,10 @@ const WAITING_MAX = 32;
 const PAUSE_MS = 5 * SECOND_MS;
 const EXPIRES_MS = MINUTE_MS;
 
-/** Addresses at which a host may have appeared. Anybody can cause a hint, so it proves nothing. */
+/**
+ * Addresses at which a host may have appeared. Anybody can cause a hint, so it proves nothing.
+ * DHCP gives none: listening on port 67 would keep a DHCP server on the same Pi from starting.
+ */
 export class Hints {
   private readonly waiting = new Map<string, Millis>();
   private readonly askedMs = new Map<string, Millis>();
