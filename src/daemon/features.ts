@@ -16,6 +16,7 @@ import { historyFeature } from "#office/history/feature";
 import { networkFeature } from "#office/network/feature";
 import { silentNodes } from "#office/nodes/contact";
 import { nodesFeature } from "#office/nodes/feature";
+import { overviewFeature } from "#office/overview/feature";
 import { peopleFeature } from "#office/people/feature";
 import { reportFeature } from "#office/report/feature";
 import { roomsFeature } from "#office/rooms/feature";
@@ -43,13 +44,14 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   networkFeature,
   peopleFeature,
   roomsFeature,
-  thermostatsFeature,
   calendarsFeature,
+  thermostatsFeature,
   accessFeature,
   statusFeature,
   historyFeature,
   controlFeature,
   updatesFeature,
+  overviewFeature,
   alertsFeature,
   reportFeature,
   askFeature,

@@ -7,7 +7,7 @@ import type { Advice } from "#office/control/advice";
 import type { Outputs } from "#office/control/outputs";
 import type { Nodes } from "#office/nodes/feature";
 import type { MeshStatus } from "#office/nodes/mesh-status";
-import type { Targets } from "#office/rooms/targets";
+import type { Targets } from "#office/rooms/targets/targets";
 import type { NodeInfo } from "#office/status/feature";
 import type { Thermostats } from "#office/thermostats/thermostats";
 import type { Readiness } from "./readiness.ts";

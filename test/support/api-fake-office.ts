@@ -33,10 +33,11 @@ import type { HostDocument, SubnetDocument } from "#office/network/schemas";
 import { nodesFeature } from "#office/nodes/feature";
 import type { NodeView } from "#office/nodes/nodes";
 import type { MeshDocument } from "#office/nodes/schemas";
+import { overviewFeature } from "#office/overview/feature";
 import { peopleFeature } from "#office/people/feature";
 import type { People } from "#office/people/people";
 import { Rooms, roomsFeature } from "#office/rooms/feature";
-import type { Targets } from "#office/rooms/targets";
+import type { Targets } from "#office/rooms/targets/targets";
 import type { ReadingView, RoomView } from "#office/rooms/views";
 import { settingsFeature } from "#office/settings/feature";
 import { statusFeature } from "#office/status/feature";
@@ -360,6 +361,7 @@ export class FakeOffice {
       [networkFeature, network],
       [peopleFeature, people],
       [roomsFeature, rooms],
+      [overviewFeature, { rooms }],
       [statusFeature, { view: () => this.self(), health: () => this.health }],
       [alertsFeature, { list: () => this.problems(), listNow: () => this.problems() }],
       [historyFeature, { space: () => HISTORY_SPACE, ...history }],

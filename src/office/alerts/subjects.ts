@@ -62,7 +62,7 @@ function deviceStates({ use }: FeatureContext): readonly SubjectState[] {
 
 /** The rooms and their calendars. */
 function roomStates({ use }: FeatureContext): readonly SubjectState[] {
-  const rooms = use(roomsFeature).withoutAdvice();
+  const rooms = use(roomsFeature).list();
   const names = new Map(rooms.map(({ room, name }) => [room, name]));
   const stateOf = (kind: "room" | "calendar", room: string): SubjectState => ({
     subject: { kind, id: room, name: names.get(room) ?? nameOfRoomKey(room) },

@@ -13,6 +13,7 @@ import { controlFeature } from "../control/feature.ts";
 import { historyFeature } from "../history/feature.ts";
 import { networkFeature } from "../network/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { overviewFeature } from "../overview/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { reportFeature } from "../report/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -34,7 +35,7 @@ export const askFeature: Feature<AskServices> = {
     const people = use(peopleFeature);
     const rooms = use(roomsFeature);
     const office: AskServices["office"] = {
-      rooms: () => rooms.list(),
+      rooms: () => use(overviewFeature).rooms.list(),
       readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),

@@ -14,15 +14,16 @@ import type { Feature, FeatureContext } from "#feature/feature";
 import { instant, list } from "#feature/fields";
 import { liveList } from "#feature/live-list";
 import { operation, Refused } from "#feature/operation";
+import { nodesFeature } from "../nodes/feature.ts";
+import { bookingsTable } from "../rooms/bookings.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import type { CalendarNow, OccupancyView } from "../rooms/views.ts";
+import type { CalendarNow, OccupancyView, RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Booking } from "./feed/messages.ts";
 import { FeedFetcher, isCovered } from "./fetcher.ts";
 import * as schemas from "./schemas.ts";
-import { bookingsTable, calendarTable } from "./tables.ts";
+import { calendarTable } from "./tables.ts";
 
 /** People may be this late. A guess. */
 const LATE_MS = 10 * MINUTE_MS;
@@ -71,15 +72,13 @@ export class Calendars {
   readonly fetcher: FeedFetcher;
 
   constructor(private readonly context: FeatureContext) {
-    const { run, use } = context;
-    this.fetcher = run(new FeedFetcher(context));
-    use(roomsFeature).keyedByRoom.push(calendarTable.name);
-    use(roomsFeature).current.moreRooms.push((pi) =>
-      bookingsTable.rowsIn(pi).map(({ key }) => key),
-    );
-    use(roomsFeature).calendarOf = ({ room, occupancy }) =>
-      this.fetcher.calendars(context.replica).has(room) ? this.nowIn(room, occupancy) : undefined;
-    use(thermostatsFeature).bookedSpans = (room) => this.warmedSpans(room);
+    this.fetcher = context.run(new FeedFetcher(context));
+  }
+
+  /** Whether a room is booked now. Undefined without a calendar. */
+  stateOf({ room, occupancy }: RoomView): CalendarNow | undefined {
+    const hasCalendar = this.fetcher.calendars(this.context.replica).has(room);
+    return hasCalendar ? this.nowIn(room, occupancy) : undefined;
   }
 
   /** One document for each room that has a calendar, by room. */
@@ -87,9 +86,9 @@ export class Calendars {
     const { use, replica } = this.context;
     const rooms = [...this.fetcher.calendars(replica).keys()];
     if (rooms.length === 0) return [];
-    const nowMs = use(thermostatsFeature).nowMs();
+    const nowMs = use(nodesFeature).time.nowMs();
     const { titles } = use(settingsFeature).now.calendars;
-    const views = use(roomsFeature).withoutAdvice();
+    const views = use(roomsFeature).list();
     const occupancies = new Map(views.map(({ room, occupancy }) => [room, occupancy]));
     return rooms.map((room) => {
       const row = this.fetcher.rowOf(room)?.value;
@@ -117,7 +116,7 @@ export class Calendars {
       if (!reason) return [];
 
       const view = use(roomsFeature)
-        .withoutAdvice()
+        .list()
         .find((one) => one.room === room);
       const subject = {
         kind: "calendar",
@@ -130,7 +129,7 @@ export class Calendars {
 
   /** A feed that fails still tells that a room is booked, but not that it is free. */
   private nowIn(room: string, occupancy: OccupancyView | undefined): CalendarNow {
-    const nowMs = this.context.use(thermostatsFeature).nowMs();
+    const nowMs = this.context.use(nodesFeature).time.nowMs();
     const { bookings = [], untilMs = 0, problem } = this.fetcher.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs)) return "unknown";
 
@@ -139,8 +138,11 @@ export class Calendars {
     return hasNobodyCome(present, occupancy, nowMs) ? "nobody-came" : "booked";
   }
 
-  /** A booking for whole days tells no time at which people come, so it warms nothing. */
-  private warmedSpans(room: string): readonly Booking[] {
+  /**
+   * The times for which a room has to be warm, sorted. A booking for whole days tells no time at
+   * which people come, so it warms nothing.
+   */
+  warmedSpans(room: string): readonly Booking[] {
     return (this.fetcher.rowOf(room)?.value.bookings ?? []).flatMap(({ fromMs, toMs }) => {
       if (toMs - fromMs <= WARMED_MS_MAX) return { fromMs, toMs };
       const isAllDay = timeOnDay(officeWeek(this.context.replica).zone, fromMs, 0) === fromMs;

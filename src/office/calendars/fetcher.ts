@@ -13,12 +13,13 @@ import type { OwnRow } from "#mesh/tables/own-table";
 import { devicesFeature } from "../devices/feature.ts";
 import { lastReadings, storedReading, writeReadings } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { type BookingsRecord, bookingsTable } from "../rooms/bookings.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { BookingsQuery, FeedContent } from "./feed/messages.ts";
 import { readFeed } from "./feed/start-reader.ts";
-import { type BookingsRecord, bookingsTable, calendarTable } from "./tables.ts";
+import { calendarTable } from "./tables.ts";
 
 const CHECK_MS = 5_000;
 /** How often a feed is fetched, and an unchanged `booked` is written again. */
@@ -82,7 +83,7 @@ export class FeedFetcher implements Service {
   readonly calendars = ofTables([calendarTable, bookingsTable], (replica) => {
     const rows = bookingsTable.rows(replica).sort(newestFirst);
     const byFeed = groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);
-    const calendars = calendarTable.rows(replica).map(({ key: room, value: address }) => {
+    const calendars = calendarTable.rows(replica).map(({ key: { room }, value: address }) => {
       const feed = toHex(this.context.hash(utf8(address))).slice(0, 16);
       return [room, { room, address, feed, rows: byFeed.get(`${room} ${feed}`) ?? [] }] as const;
     });
@@ -98,7 +99,7 @@ export class FeedFetcher implements Service {
   /** The span and the settings for which feeds are read today. */
   query(): BookingsQuery {
     const { replica, use } = this.context;
-    const nowMs = use(thermostatsFeature).nowMs();
+    const nowMs = use(nodesFeature).time.nowMs();
     const { zone } = officeWeek(replica);
     const fromMs = timeOnDay(zone, nowMs, 0);
     const toMs = timeOnDay(zone, nowMs, DAYS);
@@ -129,7 +130,7 @@ export class FeedFetcher implements Service {
       sampleTable.delete(context, `@${room}`);
       attempts.delete(room);
     }
-    const nowMs = own.length > 0 ? use(thermostatsFeature).nowMs() : 0;
+    const nowMs = own.length > 0 ? use(nodesFeature).time.nowMs() : 0;
     if (nowMs < CLOCK_SET_S * 1_000) return;
     for (const calendar of own) this.sample(calendar, nowMs);
     const query = this.query();
@@ -174,7 +175,7 @@ export class FeedFetcher implements Service {
     const isSame = own && equalBytes(bookingsTable.encode(own), bookingsTable.encode(row));
     if (!isSame || (answer.ok && newest?.origin !== self)) {
       const otherMs = calendar.rows.find(({ origin }) => origin !== self)?.value.updatedMs ?? 0;
-      const laterMs = Math.max(otherMs + 1, Math.floor(use(thermostatsFeature).nowMs()));
+      const laterMs = Math.max(otherMs + 1, Math.floor(use(nodesFeature).time.nowMs()));
       if (answer.ok) row.updatedMs = Math.min(WALL_MS_MAX, laterMs);
       bookingsTable.set(context, room, row);
     }

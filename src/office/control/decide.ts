@@ -1,9 +1,10 @@
 import type { AdviceRule } from "#base/readings/advice-rule";
 import type { Switched } from "#base/readings/output";
+import { CLAIMS } from "../devices/outputs/tables.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
 import type { Reason } from "./shared/output-reason.ts";
-import { apartFromOpposite, CLAIMS, thermostatWish, type Wish } from "./thermostat-wish.ts";
+import { apartFromOpposite, thermostatWish, type Wish } from "./thermostat-wish.ts";
 
 export interface Decision {
   readonly state: Switched;

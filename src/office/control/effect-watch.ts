@@ -3,10 +3,10 @@
 import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/output";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { OutputRecord } from "../devices/outputs/tables.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { OutputControl } from "./own-output.ts";
-import type { OutputRecord } from "./tables.ts";
 import { trustedTemperature } from "./thermostat-wish.ts";
 
 /** A run has to gain this many °C within this time. With heavy walls, it gains 0.4 in an hour. */

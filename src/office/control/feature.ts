@@ -22,7 +22,6 @@ import { settingsFeature } from "../settings/feature.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { needsCooling } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { followedTargets } from "../thermostats/followed-targets.ts";
 import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
 import { outputDocument, outputProblems } from "./output-views.ts";
@@ -31,8 +30,7 @@ import { plugAddress } from "./plug-address.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
-import { CONTROL_TABLES, outputTable } from "./tables.ts";
-import { isRunning, jobIn, overrideIn, presentRow } from "./thermostat-facts.ts";
+import { CONTROL_TABLES } from "./tables.ts";
 
 export interface Control {
   readonly outputs: Outputs;
@@ -73,15 +71,7 @@ export const controlFeature: Feature<Control> = {
     );
     context.run({ start: () => advice.follow(mesh, devices, rooms) });
     context.run({ faults: () => ruleFaults(settings.now.advice, context) });
-    rooms.withAdvice = (all) => advice.addTo(all);
-    rooms.followedIn = (room) => followedTargets(context.replica, settings.now.advice, room);
     devices.addressOf = (mac, config) => plugAddress(context, config, mac);
-    showOutputs(context);
-    thermostats.isRunning = (device, job) => {
-      const row = presentRow(context, device);
-      return isRunning(row) && jobIn(row, device) === job;
-    };
-    thermostats.overrideOf = (device) => overrideIn(presentRow(context, device));
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };
   },
@@ -116,11 +106,4 @@ function checkRules(changes: readonly Change[], { replica }: FeatureContext): vo
       throw new Refused(422, `${key}.switch: ${detail}`, [{ place, detail }]);
     }
   }
-}
-
-/** Adds the rooms that only have outputs, and says what an offline Pi may have left on. */
-function showOutputs({ use, replica }: FeatureContext): void {
-  use(roomsFeature).current.moreRooms.push((node) =>
-    outputTable.rowsIn(node).flatMap(({ key }) => officeDevices(replica).get(key)?.room ?? []),
-  );
 }

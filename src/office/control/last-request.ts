@@ -5,12 +5,12 @@ import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
 import { compareDots, type Dot, NO_DOT } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import type { OutputDevice } from "../devices/devices.ts";
+import { BY_HAND_MS_MAX, type OutputRecord, rowsOf } from "../devices/outputs/tables.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { BY_MQTT } from "../people/phones.ts";
-import { lastModeChoice } from "../thermostats/equipment.ts";
-import { rowsOf } from "./output-publisher.ts";
+import { lastModeChoice } from "../rooms/targets/equipment.ts";
 import { byHandMs, type OutputControl } from "./own-output.ts";
-import { BY_HAND_MS_MAX, type OutputRecord, switchTable } from "./tables.ts";
+import { switchTable } from "./tables.ts";
 
 /** The office's time wavers a little. Smaller moves of an end are not worth a write. */
 const WAVER_MS = 30 * SECOND_MS;

@@ -2,28 +2,28 @@ import type { Fault } from "#base/problems/fault";
 import { diagnosis } from "#base/problems/fault-error";
 import type { Kind } from "#base/readings/kind";
 import type { Switched } from "#base/readings/output";
-import { compareStamps } from "#base/time/hlc";
 import { type Clock, MINUTE_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
-import type { Replica } from "#mesh/protocol/replica/replica";
-import type { HeardRow } from "#mesh/tables/own-table";
 import { isInNetwork, type OutputDevice } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import {
+  ADDRESS_BYTES_MAX,
+  BY_HAND_MS_MAX,
+  type OutputRecord,
+  type OutputRow,
+  outputTable,
+  rowsOf,
+} from "../devices/outputs/tables.ts";
 import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
-import { jobsOf } from "../thermostats/equipment.ts";
+import { jobsOf } from "../rooms/targets/equipment.ts";
+import { isEndUnconfirmed } from "../thermostats/output-state.ts";
 import type { Decision } from "./decide.ts";
 import type { LimitMemory } from "./effect-watch.ts";
 import type { OutputControl, OutputMemory } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
 import type { Receipt } from "./receipt.ts";
-import {
-  ADDRESS_BYTES_MAX,
-  BY_HAND_MS_MAX,
-  type OutputRecord,
-  outputTable,
-  receiptTable,
-} from "./tables.ts";
+import { receiptTable } from "./tables.ts";
 
 /** How often an unchanged state is written again, with the new numbers in its reason. */
 export const REFRESH_MS = 5 * MINUTE_MS;
@@ -33,24 +33,6 @@ const POWER_CHANGE_MIN = { share: 0.1, watts: 5 };
 const CHANGES_MAX = 2 ** 32;
 /** Platforms whose devices are in their safe state without their node. Plugs have a timer. */
 const ENDS_WITH_NODE: readonly string[] = ["relay", "simulated_switch"];
-
-type OutputRow = HeardRow<string, OutputRecord>;
-
-/** The rows of an output, the newest first. For a wired one only that of its own Pi counts. */
-export function rowsOf(replica: Replica, device: OutputDevice): readonly OutputRow[] {
-  const pis = isInNetwork(device)
-    ? [...replica.origins()].map(({ origin }) => origin)
-    : [device.pi];
-  return pis
-    .flatMap((pi) => outputTable.row(replica, pi, device.id) ?? [])
-    .sort(
-      (left, right) =>
-        right.value.version - left.value.version ||
-        // A hacked Pi can use up the versions.
-        (left.value.isOver ?? 0) - (right.value.isOver ?? 0) ||
-        compareStamps(right.entry.stamp, left.entry.stamp),
-    );
-}
 
 /** The first of these rows that has the last trip, or its reset. */
 export function lastTripRow(rows: readonly OutputRow[]): OutputRow | undefined {
@@ -84,11 +66,6 @@ export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMem
     isEndUnconfirmed: isEndUnconfirmed(value),
     switchedApart,
   };
-}
-
-/** Whether an output counts as off and is to stay so, but its device may still run. */
-export function isEndUnconfirmed({ state, decision, mayRun, isConfirmed }: OutputRecord): boolean {
-  return state === "off" && decision.state === "off" && mayRun === 1 && isConfirmed !== 1;
 }
 
 export interface Checked {

@@ -8,6 +8,7 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { deviceFault, type OutputDevice, officeDevices, servingPi } from "../devices/devices.ts";
 import type { Devices } from "../devices/feature.ts";
+import { outputTable, type ReceiptRecord } from "../devices/outputs/tables.ts";
 import { deviceSubject } from "../devices/status.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -17,7 +18,7 @@ import type { RoomView } from "../rooms/views.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
 import { explainInEnglish, type Reason } from "./shared/output-reason.ts";
-import { outputTable, type ReceiptRecord, receiptTable, switchTable } from "./tables.ts";
+import { receiptTable, switchTable } from "./tables.ts";
 
 /** An output as every node sees it. */
 export interface OutputView extends OutputDocument {

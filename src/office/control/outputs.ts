@@ -7,14 +7,15 @@ import type { FeatureContext } from "#feature/feature";
 import { orRefuse, Refused } from "#feature/operation";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import type { ReceiptRecord } from "../devices/outputs/tables.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
-import { lastModeChoice } from "../thermostats/equipment.ts";
+import { lastModeChoice } from "../rooms/targets/equipment.ts";
 import type { SwitchWish } from "./changes.ts";
 import { ticketFor } from "./last-request.ts";
 import { isWaiting, type OutputView, outputViews, receiptViews } from "./output-views.ts";
 import { checkReceipt } from "./receipt.ts";
 import type { ReceiptDocument } from "./schemas.ts";
-import { type ReceiptRecord, switchTable } from "./tables.ts";
+import { switchTable } from "./tables.ts";
 
 /** Shows the outputs of the office, and carries the requests to switch them. */
 export class Outputs {

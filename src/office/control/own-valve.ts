@@ -3,6 +3,7 @@ import { faultOfError } from "#base/problems/fault-error";
 import { type Switched, UNIT_MODES } from "#base/readings/output";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ClimateJob, ValveDriver, ValveStatus } from "#firmware-bridge/outputs/driver";
+import type { OutputRecord, UnitRecord } from "../devices/outputs/tables.ts";
 import { RemoteWatch, settingFor, settingOf } from "../thermostats/remote-watch.ts";
 import { type ValveRoom, ValveShift } from "../thermostats/valve-shift.ts";
 import { ValveWatch } from "../thermostats/valve-watch.ts";
@@ -11,7 +12,6 @@ import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
 import type { OutputControl, OutputMemory, OwnOutputParts } from "./own-output.ts";
 import { AGAIN_MS, answerOf, controlFacts } from "./own-output.ts";
 import type { Standing } from "./rules.ts";
-import type { OutputRecord, UnitRecord } from "./tables.ts";
 
 /** The gaps between commands for one setpoint. They grow, because each costs battery. Guesses. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };

@@ -2,9 +2,9 @@ import * as v from "valibot";
 import { equalBytes, utf8 } from "#base/bytes/bytes";
 import type { Hash } from "#base/rendezvous";
 import { parseJson } from "#base/text/json";
+import type { ReceiptRecord } from "../devices/outputs/tables.ts";
 import { type Decision, decide } from "./decide.ts";
 import { type ControlFacts, factsSchema, type OutputPolicy, policySchema } from "./inputs.ts";
-import type { ReceiptRecord } from "./tables.ts";
 
 /**
  * Proves why an output was switched: the rules, the facts and the result, each with its SHA-256.

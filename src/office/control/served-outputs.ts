@@ -8,17 +8,18 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import { isInNetwork, type OutputDevice, officeDevices } from "../devices/devices.ts";
 import { type Devices, devicesFeature } from "../devices/feature.ts";
 import { OpenDevices } from "../devices/open-devices.ts";
+import { outputTable, rowsOf } from "../devices/outputs/tables.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { passwordTable, unreachedTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
+import { lastModeChoice, roomsOf } from "../rooms/targets/equipment.ts";
+import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { lastModeChoice, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { rulesFor } from "../thermostats/shared/output-rules.ts";
-import { thermostatTable } from "../thermostats/tables.ts";
 import { conditionOf } from "./decide.ts";
 import { MissingPis, NO_RIVALS } from "./divided/missing-pis.ts";
 import { continuePause } from "./divided/pauses.ts";
@@ -33,13 +34,12 @@ import {
   OutputPublisher,
   pressIn,
   REFRESH_MS,
-  rowsOf,
 } from "./output-publisher.ts";
 import { type OutputControl, OwnOutput } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
-import { outputTable, RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
+import { RECEIPTS_MAX, receiptTable, switchTable } from "./tables.ts";
 import { needOf, sharingFault, thermostatInputs, unitInputs } from "./thermostat-facts.ts";
 
 /** How often to look at the readings and the devices. */

@@ -3,27 +3,26 @@
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/output";
-import type { ThermostatOverride } from "#base/readings/thermostat";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { FeatureContext } from "#feature/feature";
 import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
 import type { ClimateJob } from "#firmware-bridge/outputs/driver";
 import { isInNetwork, type OutputDevice, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import { CLAIMS, rowsOf } from "../devices/outputs/tables.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { allOwnDevices, equipmentByRoom, ownDevices, roomsOf } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { aimOf, nearerSetpoint } from "../thermostats/aim.ts";
-import { allOwnDevices, equipmentByRoom, ownDevices, roomsOf } from "../thermostats/equipment.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
+import { isRunning, jobIn, presentRow } from "../thermostats/output-state.ts";
 import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
 import { type ControlFacts, type MeasuredFacts, type OutputPolicy, readingFact } from "./inputs.ts";
-import { isEndUnconfirmed, rowsOf } from "./output-publisher.ts";
 import { TIMER_OVER_MS } from "./own-output.ts";
 import type { OwnValve } from "./own-valve.ts";
-import { type OutputRecord, outputTable } from "./tables.ts";
-import { CLAIMS, thermostatWish, trustedTemperature } from "./thermostat-wish.ts";
+import { thermostatWish, trustedTemperature } from "./thermostat-wish.ts";
 
 interface Inputs {
   readonly policy: OutputPolicy;
@@ -80,7 +79,7 @@ export function unitInputs(context: FeatureContext, asking: Asking, control: Own
       usualCooling: thermostats.policyOf(room, "cool")?.usual,
     },
     shortestPauseMs: isNew ? 0 : shortestPauseMs,
-    unit: { mayHeat, isLeftAlone: isNew && !thermostats.isSetUp(room) },
+    unit: { mayHeat, isLeftAlone: isNew && !thermostats.choices.isSetUp(room) },
   };
   return {
     policy,
@@ -101,11 +100,6 @@ function neededJob(
   const facts = { ...measured.thermostat, isWindowOpen: false };
   const aim = aimOf({ ...thermostat, mode }, facts, { temperature, isHeating: false });
   return nearerSetpoint(aim, temperature) === aim.heatTo ? "heating" : "cooling";
-}
-
-/** The kind of an output. That of an air conditioner depends on its mode. */
-export function jobIn(row: OutputRecord | undefined, { config }: OutputDevice): string {
-  return row?.valve?.unit?.job ?? config.kind;
 }
 
 /** The temperature of the coldest of these rooms that has a fresh one. */
@@ -146,33 +140,6 @@ export function needOf(
   return { kind, room, temperature: shown.temperature, setpoint: shown.setpoint };
 }
 
-/** The last row of an output's serving Pi. Undefined while no Pi serves it. */
-export function presentRow(
-  context: FeatureContext,
-  device: OutputDevice,
-): OutputRecord | undefined {
-  const { replica, use } = context;
-  const pi = servingPi(device, use(devicesFeature).workingPis(), replica);
-  const row = pi && outputTable.get(replica, pi, device.id);
-  // During a takeover, the row of the former Pi still counts.
-  return pi && (row && row.isOver !== 1 ? row : rowsOf(replica, device)[0]?.value);
-}
-
-/** False for a plug that has stopped answering, once its timer has ended. A valve tells itself. */
-export function isRunning(row: OutputRecord | undefined): boolean {
-  if (row?.valve !== undefined) return row.valve.state === "on";
-  return row?.mayRun === 1 && (row.state === "on" || isEndUnconfirmed(row));
-}
-
-/** Says what keeps an output from following its thermostat, if anything does. */
-export function overrideIn(row: OutputRecord | undefined): ThermostatOverride | undefined {
-  if (row?.tripped !== undefined) return "tripped";
-  if (row?.request?.state === "off") return "off-by-hand";
-  const isByRemote = row?.valve?.unit !== undefined && row.claim === CLAIMS.person;
-  if ((isByRemote || row?.request?.state === "on") && isRunning(row)) return "on-by-hand";
-  return row?.limitedUntil === undefined ? undefined : "limited";
-}
-
 /** Says what is wrong with a device's `for_rooms`. */
 export function sharingFault(
   { use }: FeatureContext,
@@ -180,7 +147,7 @@ export function sharingFault(
 ): Fault | undefined {
   if (for_rooms === undefined) return undefined;
   if (kind !== "heating" && kind !== "cooling") return fault("sharing-impossible");
-  const rooms = use(roomsFeature).withoutAdvice();
+  const rooms = use(roomsFeature).list();
   const unknown = for_rooms.find((key) => !rooms.some(({ room }) => room === key));
   return unknown === undefined ? undefined : fault("shared-room-unknown", { room: unknown });
 }

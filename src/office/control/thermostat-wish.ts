@@ -2,13 +2,11 @@
 
 import type { Switched } from "#base/readings/output";
 import { SECOND_MS } from "#base/time/time";
+import { CLAIMS } from "../devices/outputs/tables.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import type { ControlFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 import type { Reason } from "./shared/output-reason.ts";
-
-/** The strength of a wish to run. If a room's heating and cooling both want to, the higher wins. */
-export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
 
 /** How far from its setpoint a device starts, and stops, in °C. Guesses. */
 export const HEATING = { start: -0.3, stop: 0 };

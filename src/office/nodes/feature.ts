@@ -19,6 +19,7 @@ import { MeshStatus } from "./mesh-status.ts";
 import { Naming } from "./naming.ts";
 import type { Arrivals, NodeView } from "./nodes.ts";
 import { nodeViews } from "./nodes.ts";
+import { OfficeTime } from "./office-clock.ts";
 import { nodeOperations } from "./operations.ts";
 import { piProblems } from "./problems.ts";
 import * as schemas from "./schemas.ts";
@@ -54,6 +55,7 @@ export const nodesFeature: Feature<Nodes> = {
 };
 
 export class Nodes {
+  readonly time: OfficeTime;
   readonly status: MeshStatus;
   readonly naming: Naming;
   readonly publisher: FaultPublisher;
@@ -70,6 +72,7 @@ export class Nodes {
     replica.onKeyChange([starts, piTable], () => {
       this.order = undefined;
     });
+    this.time = new OfficeTime(context);
     const settings = settingsHashOf(context);
     this.status = run(new MeshStatus(context, () => this.arrivals(), settings));
     const { node: configured, roomSource } = context.config;

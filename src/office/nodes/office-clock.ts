@@ -12,6 +12,8 @@ import { faultsTable } from "./tables.ts";
 
 /** Clocks that differ by more are reported. A guess: above the accuracy of `clocksAhead`. */
 const DIFFERENCE_MS_MAX = 10 * MINUTE_MS;
+/** Comparing the clocks of all Pis takes a look at all entries, so it is done this seldom. */
+const COMPARE_MS = 10 * SECOND_MS;
 
 /** Which of two clocks counts if they disagree. */
 type Tie = "earlier" | "later";
@@ -46,6 +48,24 @@ export function officeWallMs(context: ClockContext, tie?: Tie): Millis {
   const own = context.clock.wallMs();
   const others = [...clocksAhead(context).values()].map((aheadMs) => own + aheadMs);
   return agreedWallMs(own, others, tie);
+}
+
+/** The time for schedules, bookings and targets. It is cheap to ask often. */
+export class OfficeTime {
+  /** When the clocks were last compared, and how far the office was ahead of this Pi. */
+  private compared = { atMs: -Infinity, aheadMs: 0 };
+
+  constructor(private readonly context: ClockContext) {}
+
+  /** The time of the office. Of two clocks the later counts, because a power cut stops a clock. */
+  nowMs(): Millis {
+    const { clock } = this.context;
+    const wallMs = clock.wallMs();
+    if (Math.abs(wallMs - this.compared.atMs) > COMPARE_MS) {
+      this.compared = { atMs: wallMs, aheadMs: officeWallMs(this.context, "later") - wallMs };
+    }
+    return wallMs + this.compared.aheadMs;
+  }
 }
 
 /**

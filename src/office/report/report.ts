@@ -76,7 +76,7 @@ export class ReportJob {
     if (!period || period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
       throw new Refused(400, `send a week or month that has begun in the last ${REPORT_DAYS} days`);
     }
-    const all = context.use(roomsFeature).withoutAdvice();
+    const all = context.use(roomsFeature).list();
     if (floor !== undefined && !all.some((room) => room.floor === floor)) {
       throw new Refused(404, "no room is on this floor: use a floor from the list of rooms");
     }

@@ -13,6 +13,7 @@ import { officeDevices } from "../devices/devices.ts";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { silentNodes } from "../nodes/contact.ts";
+import { nodesFeature } from "../nodes/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
 import type { RoomView } from "../rooms/views.ts";
@@ -85,7 +86,7 @@ export class Terms {
     const silent = silentNodes(replica, self, clock.monotonicMs());
     const pis = [...replica.origins()].map(({ origin }) => origin);
     if (pis.some((pi) => pi < self && !silent.includes(pi))) return;
-    const fromMs = Math.floor(use(thermostatsFeature).nowMs());
+    const fromMs = Math.floor(use(nodesFeature).time.nowMs());
     if (fromMs < CLOCK_SET_S * SECOND_MS) return;
 
     const views = new Map(this.views().map((view) => [view.room, view]));
@@ -137,7 +138,7 @@ export class Terms {
 
   /** The last value before a time, such as the end of a day. The present one if that is to come. */
   before<T extends Term>(term: T, room: string, endMs: Millis): TermValue<T> {
-    const isOver = endMs <= this.context.use(thermostatsFeature).nowMs();
+    const isOver = endMs <= this.context.use(nodesFeature).time.nowMs();
     const [last] = isOver ? this.during(term, room, [endMs - 1, endMs]) : [];
     return last === undefined ? this.now(term, room) : last.value;
   }
@@ -148,7 +149,7 @@ export class Terms {
   }
 
   private views(): readonly RoomView[] {
-    return this.context.use(roomsFeature).withoutAdvice();
+    return this.context.use(roomsFeature).list();
   }
 
   private present(term: Term, room: string, view: RoomView | undefined): unknown {

@@ -11,6 +11,7 @@ import {
   samplesIn,
 } from "../devices/stored-readings.ts";
 import { type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
+import { bookingsTable } from "./bookings.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
 import { likelihoodOf, occupancies, stateOf } from "./occupancy.ts";
@@ -42,7 +43,7 @@ interface KnownNode extends Pick<NamedNode, "name" | "isSilent"> {
   readonly revision: number;
   readonly untilMs: Millis;
   readonly samples: ReadonlyMap<StoredSample, SampleView>;
-  /** Its own room, and those of its readings and outputs. */
+  /** Its own room, and those of its readings and bookings. */
   readonly rooms: ReadonlySet<string>;
   /** The time of the ages. */
   atMs: Millis;
@@ -59,8 +60,6 @@ interface KnownRoom {
  * updated in place.
  */
 export class CurrentRooms {
-  /** `calendars` and `control` add the rooms in which a node has bookings or outputs. */
-  readonly moreRooms: ((node: OriginState) => readonly string[])[] = [];
   private readonly nodes = new Map<OriginState, KnownNode>();
   private readonly rooms = new Map<string, KnownRoom>();
   /** The rooms to compute again. */
@@ -153,7 +152,7 @@ export class CurrentRooms {
       }
       if (known) ageSamples(known, nowMs);
       const samples = samplesOfNode(replica, named, now, isSame ? known.samples : undefined);
-      const stated = [roomOfNode(node), ...this.moreRooms.flatMap((of) => of(node))];
+      const stated = [roomOfNode(node), ...bookingsTable.rowsIn(node).map(({ key }) => key)];
       const rooms = new Set(stated.filter(isName));
       let untilMs = Number.POSITIVE_INFINITY;
       for (const sample of samples.values()) {

@@ -8,10 +8,8 @@
 // over. Everything that people set through it stays.
 
 import type { Kind } from "#base/readings/kind";
-import { isSlowKind } from "#base/readings/kind";
 import type { Metric, MetricScope, Service } from "#base/service";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { liveList } from "#feature/live-list";
 import { devicesFeature } from "../devices/feature.ts";
 import { ReadingPublisher } from "../devices/reading-publisher.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
@@ -25,36 +23,18 @@ import { DoorCounter } from "./door-counter.ts";
 import { readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { RoomDirectory, roomDetails } from "./room-details.ts";
-import { roomLifeOperations } from "./room-operations.ts";
 import type { RoomRule } from "./room-rule.ts";
 import * as schemas from "./schemas.ts";
-import {
-  chosenSensorTable,
-  configuredRoomsTable,
-  placeTable,
-  ROOM_TABLES,
-  roomTable,
-} from "./tables.ts";
-import { Targets } from "./targets.ts";
-import type { CalendarNow, ReadingView, RoomView } from "./views.ts";
+import { chosenSensorTable, configuredRoomsTable, ROOM_TABLES, roomTable } from "./tables.ts";
+import { thermostatTable } from "./targets/tables.ts";
+import { Targets } from "./targets/targets.ts";
+import type { ReadingView, RoomView } from "./views.ts";
 
 export const roomsFeature: Feature<Rooms> = {
   tag: "Rooms and readings",
-  tables: ROOM_TABLES,
+  tables: [...ROOM_TABLES, thermostatTable],
   schemas,
-  operations: [...roomOperations, ...roomLifeOperations],
-  live: [
-    // Rooms are compared as views, because an unchanged one stays the same object.
-    liveList({
-      name: "rooms",
-      schema: schemas.roomSchema,
-      read: (rooms: Rooms) => rooms.list(),
-      keyOf: ({ room }) => room,
-      documentOf: schemas.roomDocument,
-      restless: ["ageMs", "movedMs", "passedMs", "likelihood"],
-      canWait: hasOnlySlowNews,
-    }),
-  ],
+  operations: roomOperations,
   checkChanges: checkRoomChanges,
   create: (context) => context.run(new Rooms(context)),
 };
@@ -66,16 +46,6 @@ export class Rooms implements Service {
   readonly targets: Targets;
   readonly directory: RoomDirectory;
   readonly current: CurrentRooms;
-  /** The registers whose key is a room, and whose rows go with it. `calendars` adds its own. */
-  readonly keyedByRoom = [placeTable.name];
-  /** The feature `control` replaces this to add advice to the rooms. */
-  withAdvice = (rooms: readonly RoomView[]) => rooms;
-  /** The feature `calendars` replaces this. */
-  calendarOf = (_: RoomView): CalendarNow | undefined => undefined;
-  /** The feature `control` replaces this with the kinds of target that something follows. */
-  followedIn = (_: RoomView): readonly Kind[] => [];
-  /** The last result for each room, so that one without changes stays the same object. */
-  private readonly completed = new WeakMap<RoomView, RoomView>();
   private readonly nodes: Nodes;
   /** Cached until an entry changes it. */
   private order: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
@@ -90,7 +60,7 @@ export class Rooms implements Service {
       }
     });
     const { naming } = this.nodes;
-    this.targets = new Targets(context);
+    this.targets = new Targets(context, this.nodes.time);
     this.directory = run(new RoomDirectory(context));
     const doors = new DoorCounter(context, {
       naming,
@@ -104,16 +74,12 @@ export class Rooms implements Service {
     run(new ReadingPublisher(context, use(devicesFeature), doors));
   }
 
-  /** All known rooms, sorted by their keys. */
+  /** All known rooms, sorted by their keys. `overview` adds the facts of later features. */
   list(): readonly RoomView[] {
-    return this.withAdvice(this.withoutAdvice()).map((room) => this.complete(room));
-  }
-
-  withoutAdvice(): readonly RoomView[] {
     return this.current.views(this.now());
   }
 
-  /** Only these rooms, without advice. That is much less work than all rooms (`singleRooms`). */
+  /** Only these rooms. That is much less work than all rooms (`singleRooms`). */
   only(keys: Iterable<string>): readonly RoomView[] {
     return singleRooms(this.context.replica, keys, this.now());
   }
@@ -144,19 +110,6 @@ export class Rooms implements Service {
     ];
   }
 
-  /** Adds the facts that later features know about a room. */
-  private complete(room: RoomView): RoomView {
-    const calendar = this.calendarOf(room);
-    const followedTargets = this.followedIn(room);
-    const known = this.completed.get(room);
-    const isSame = known?.followedTargets?.join() === followedTargets.join();
-    if (isSame && known.calendar === calendar) return known;
-
-    const view = { calendar, followedTargets, ...room };
-    this.completed.set(room, view);
-    return view;
-  }
-
   private now(): OfficeNow {
     const { self, clock, use } = this.context;
     return {
@@ -178,22 +131,4 @@ export class Rooms implements Service {
     }
     return this.order;
   }
-}
-
-/** Whether a room differs only in new values of slow kinds, such as CO2. */
-function hasOnlySlowNews(
-  before: RoomView,
-  after: RoomView,
-  isSame: (left: unknown, right: unknown) => boolean,
-): boolean {
-  const keys = Object.keys(after) as readonly (keyof RoomView)[];
-  return (
-    keys.length === Object.keys(before).length &&
-    keys.every((key) => key === "readings" || isSame(before[key], after[key])) &&
-    before.readings.length === after.readings.length &&
-    after.readings.every(({ kind, stale, value }) => {
-      const old = before.readings.find((one) => one.kind === kind);
-      return old?.stale === stale && (isSlowKind(kind) || old.value === value);
-    })
-  );
 }

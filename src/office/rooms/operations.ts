@@ -1,19 +1,9 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
-import type { Kind } from "#base/readings/kind";
 import { valueAndAge } from "#base/readings/measurement";
-import { targetValue } from "#base/readings/target-value";
-import { roomKey } from "#base/text/room-name";
 import { type Caller, meets } from "#feature/caller";
 import type { ChangeAsker } from "#feature/feature";
-import {
-  kindParameter,
-  list,
-  optionalField,
-  roomKindParameter,
-  roomParameter,
-  textParameter,
-} from "#feature/fields";
+import { kindParameter, list, optionalField, textParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { Encoded, encodedJson, operation, orRefuse, Refused } from "#feature/operation";
 import { deviceOfSensor } from "../devices/changes.ts";
@@ -21,53 +11,21 @@ import { type Device, officeDevices } from "../devices/devices.ts";
 import { type Devices, devicesFeature } from "../devices/feature.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { visitorAddress } from "../people/phones.ts";
-import { newRoomChanges, targetChange } from "./changes.ts";
 import { hasPlaceForDoors } from "./door-counter.ts";
 import type { Rooms } from "./feature.ts";
-import { findRoom } from "./find-room.ts";
 import { pictureBytes, planPictures } from "./plan.ts";
 import { checkEmpty, checkNameIsFree, keepLeftRooms } from "./room-life.ts";
-import { knownOrNewRoom, knownRoom, knownView } from "./room-of-request.ts";
-import { isFollowed } from "./room-state.ts";
-import type { RoomTargetDocument } from "./schemas.ts";
-import {
-  planSchema,
-  pushBody,
-  pushedSchema,
-  readingSchema,
-  readingsJson,
-  roomDocument,
-  roomSchema,
-  roomsJson,
-  roomTargetSchema,
-  targetBody,
-} from "./schemas.ts";
+import { knownOrNewRoom, knownRoom } from "./room-of-request.ts";
+import { planSchema, pushBody, pushedSchema, readingSchema, readingsJson } from "./schemas.ts";
 import { chosenSensorTable, keptRoomTable, placeTable, roomTable, targetTable } from "./tables.ts";
-import { checkVisitorTarget } from "./targets.ts";
+import { checkVisitorTarget } from "./targets/targets.ts";
 
-const ofRoom = v.object({ room: roomParameter });
-const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
 const LISTED_SENSORS_MAX = 20;
 const NO_ROOM = "Unknown room.";
 /** An SVG picture can neither run scripts nor load anything. */
 const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
 export const roomOperations: readonly Operation<Rooms>[] = [
-  operation({
-    at: "GET /v1/rooms",
-    summary: "All rooms with their newest readings",
-    returns: list(roomSchema),
-    run: (_, rooms) => encodedJson(roomsJson(rooms.list())),
-  }),
-  operation({
-    at: "GET /v1/rooms/{room}",
-    summary: "One room",
-    params: ofRoom,
-    returns: roomSchema,
-    answers: { 404: NO_ROOM },
-    run: ({ params }, rooms) => roomDocument(knownView(params.room, rooms)),
-  }),
   operation({
     at: "GET /v1/readings",
     summary: "The newest readings of all sensors",
@@ -140,51 +98,6 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     },
   }),
   operation({
-    at: "GET /v1/targets/{room}/{kind}",
-    summary: "The target of a room",
-    params: ofKind,
-    returns: roomTargetSchema,
-    answers: { 404: "There is no target." },
-    run: ({ params: { room: text, kind } }, rooms) => {
-      return oneTarget(knownRoom(text, rooms), kind, rooms);
-    },
-  }),
-  operation({
-    at: "PUT /v1/targets/{room}/{kind}",
-    summary: "Set a target, as a visitor or with a link",
-    needs: "use",
-    params: ofKind,
-    query: v.strictObject({
-      create: optionalField(v.picklist(["yes", "no"]), "yes: an administrator's new room."),
-    }),
-    body: targetBody,
-    returns: roomTargetSchema,
-    answers: { 200: "The new target.", 404: NO_ROOM, 422: "The value does not fit the kind." },
-    run: async ({ params: { room: text, kind }, query, body, caller }, rooms) => {
-      const mayCreate = query.create === "yes" && caller.role === "administrator";
-      const isNew = mayCreate && findRoom(text, rooms.list()) === undefined;
-      const room = isNew ? roomKey(text) : knownRoom(text, rooms);
-      const value = orRefuse(targetValue(kind, body.value));
-      const visitor = caller.signer ? undefined : visitorAddress(await caller.host(), caller.ip);
-      const before = rooms.targets.before(room, kind, visitor);
-      const target = targetChange(room, kind, value, before, rooms.targets.get(room, kind)?.value);
-      await caller.change([...(isNew ? newRoomChanges(text) : []), target]);
-      return oneTarget(room, kind, rooms);
-    },
-  }),
-  operation({
-    at: "DELETE /v1/targets/{room}/{kind}",
-    summary: "Clear a target. This also succeeds if there is none",
-    needs: "use",
-    params: ofKind,
-    answers: { 204: "Cleared.", 404: NO_ROOM },
-    run: async ({ params: { room: text, kind }, caller }, rooms) => {
-      const room = knownRoom(text, rooms);
-      const before = rooms.targets.before(room, kind, undefined);
-      if (before !== null) await caller.change([targetChange(room, kind, null, before)]);
-    },
-  }),
-  operation({
     at: "GET /v1/plan",
     summary: "The picture of each floor, and the places of the rooms on them",
     returns: planSchema,
@@ -219,17 +132,6 @@ function pushSensorCalled(idOrName: string, { pushed }: Devices, caller: Caller)
   const list = ids.slice(0, LISTED_SENSORS_MAX).join(", ") || "none";
   const more = ids.length > LISTED_SENSORS_MAX ? " and more" : "";
   throw new Refused(404, `no push sensor "${idOrName}"; the office has: ${list}${more}`);
-}
-
-function oneTarget(room: string, kind: Kind, rooms: Rooms): RoomTargetDocument {
-  const target = rooms.targets.get(room, kind);
-  if (target === undefined) throw new Refused(404, `${room} has no target for ${kind}`);
-  const { preset: _, ...document } = target;
-  const view = rooms.list().find((one) => one.room === room);
-  if (isFollowed(view, kind)) return document;
-
-  const missing = kind === "temperature" ? "heating, cooling or a rule" : "a rule";
-  return { ...document, warning: `nothing in ${room} follows this target: add ${missing}` };
 }
 
 /** Refuses values that nothing can ever obey. */

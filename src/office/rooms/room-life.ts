@@ -20,7 +20,7 @@ import type { Rooms } from "./feature.ts";
 import { roomCalled } from "./find-room.ts";
 import type { NewRoom, RoomChangesDocument } from "./schemas.ts";
 import { roomDocument } from "./schemas.ts";
-import { keptRoomTable, roomTable } from "./tables.ts";
+import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
 import type { RoomView } from "./views.ts";
 
 /** How many Pis and devices a refusal names. */
@@ -126,13 +126,13 @@ function ruleRemovals(room: string, { context }: Rooms): Change[] {
   });
 }
 
-/** Deletes all that people have set for a room, and the links that are only for it. */
-function clearingChanges(room: string, { context, keyedByRoom }: Rooms): Change[] {
+/** Deletes a room's place, each row whose key names it as `room`, and the links only for it. */
+function clearingChanges(room: string, { context }: Rooms): Change[] {
   const { replica, mesh } = context;
   const keys = mesh.tables.registers.flatMap((table) =>
     table
       .rows(replica)
-      .filter(({ key }) => (keyedByRoom.includes(table.name) ? key : Object(key).room) === room)
+      .filter(({ key }) => (table.name === placeTable.name ? key : Object(key).room) === room)
       .map(({ key }) => table.entryKey(key)),
   );
   const links = linkTable.rows(replica).filter(({ value }) => value.room === room);

@@ -12,7 +12,7 @@ import type { RoomView } from "./views.ts";
 const LISTED_MAX = 20;
 
 /** The key of a room from what a person wrote. The error suggests similar rooms. */
-export function knownRoom(text: string, rooms: Rooms): string {
+export function knownRoom(text: string, rooms: Pick<Rooms, "list">): string {
   const all = rooms.list();
   const found = findRoom(text, all);
   if (found !== undefined) return found;
@@ -25,7 +25,7 @@ export function knownRoom(text: string, rooms: Rooms): string {
 }
 
 /** Like `knownRoom`, but the room itself. */
-export function knownView(text: string, rooms: Rooms): RoomView {
+export function knownView(text: string, rooms: Pick<Rooms, "list">): RoomView {
   const key = knownRoom(text, rooms);
   return rooms.list().find(({ room }) => room === key) as RoomView;
 }

@@ -85,6 +85,10 @@ export interface RoomDetails {
 export type CalendarNow = (typeof CALENDAR_STATES)[number];
 export const CALENDAR_STATES = ["not-booked", "booked", "nobody-came", "unknown"] as const;
 
+/** With these limits, a room takes at most 5 kB, and one Pi can share the bookings of 300. */
+export const BOOKINGS_MAX = 64;
+export const TITLE_BYTES_MAX = 60;
+
 /** The value of one kind in a room (`room-rule.ts`). */
 export interface RoomReadingView extends ReadingView {
   /** The sensors that it is computed from. `sensor` is the first of them. */

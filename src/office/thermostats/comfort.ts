@@ -6,10 +6,11 @@ import { KINDS, type Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import { workingPeriod } from "#base/time/week";
 import { roomsFeature } from "../rooms/feature.ts";
+import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { aimOf } from "./aim.ts";
-import { equipmentByRoom } from "./equipment.ts";
+import { isDoing } from "./output-state.ts";
 import type { Thermostats } from "./thermostats.ts";
 
 /** A working thermostat keeps its room this close to the setpoint. */
@@ -114,7 +115,7 @@ export function needsCooling(thermostats: Thermostats, view: RoomView): boolean 
   const isCooled =
     mode === "cool" ||
     mode === "auto" ||
-    coolers.some((one) => thermostats.isRunning(one, "cooling"));
+    coolers.some((one) => isDoing(thermostats.context, one, "cooling"));
   if (isCooled || occupancy?.state === "empty") return false;
 
   const comfort = comfortIn(thermostats, view);
@@ -140,7 +141,7 @@ function setpointsIn(thermostats: Thermostats, room: string): readonly number[] 
     return [Number(target?.value ?? use(settingsFeature).now.thermostat.usual)];
   }
 
-  const today = thermostats.todayOf(room);
+  const today = thermostats.choices.todayOf(room);
   const facts = { today, workInMs: 0, isEarly: false, isOccupied: true, isWindowOpen: false };
   const { heatTo, coolTo } = aimOf(policy, facts, { temperature: undefined, isHeating: false });
   return [heatTo ?? [], coolTo ?? []].flat();

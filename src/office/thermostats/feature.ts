@@ -1,24 +1,23 @@
 // Thermostats: the temperature that each room with heating or cooling aims at, and why.
 //
-// People set the mode, the usual temperature, a target for today and a room's own hours. Every Pi
-// computes the setpoint from these and the office's week (`aim.ts`), and control switches by it.
+// People set the mode, the usual temperature, a target for today and a room's own hours, which
+// `rooms/targets` keeps. Every Pi computes the setpoint from these, the office's week and the
+// bookings (`aim.ts`), and control switches by it.
 // Only the beginning of a head start is written, by the Pi that switches.
 //
 // When a Pi dies, nothing of a thermostat is lost.
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
-import { roomsFeature } from "../rooms/feature.ts";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
 import { roomProblems } from "./room-problems.ts";
 import * as schemas from "./schemas.ts";
-import { THERMOSTAT_TABLES } from "./tables.ts";
+import { headStartTable } from "./tables.ts";
 import { Thermostats } from "./thermostats.ts";
-import { usualTargets } from "./usual-targets.ts";
 
 export const thermostatsFeature: Feature<Thermostats> = {
   tag: "Thermostats and switching",
-  tables: THERMOSTAT_TABLES,
+  tables: [headStartTable],
   schemas,
   operations: thermostatOperations,
   live: [
@@ -31,11 +30,5 @@ export const thermostatsFeature: Feature<Thermostats> = {
   ],
   checkChanges: checkThermostatChanges,
   problems: roomProblems,
-  create(context) {
-    const thermostats = new Thermostats(context);
-    const { targets } = context.use(roomsFeature);
-    targets.inForce = usualTargets(thermostats);
-    targets.checkDate = (room, kind) => thermostats.checkDate({ room, kind });
-    return thermostats;
-  },
+  create: (context) => new Thermostats(context),
 };

@@ -6,8 +6,8 @@ import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
+import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
-import { equipmentByRoom } from "./equipment.ts";
 import { rulesFor } from "./shared/output-rules.ts";
 
 const outputsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {

@@ -6,10 +6,10 @@ import { type Operation, operation, orRefuse, Refused } from "#feature/operation
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
-import { checkVisitorTarget } from "../rooms/targets.ts";
+import { thermostatTable } from "../rooms/targets/tables.ts";
+import { checkVisitorTarget } from "../rooms/targets/targets.ts";
 import { modeChange, presetChange, shownUsualChanges, usualCoolingChange } from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
-import { thermostatTable } from "./tables.ts";
 import type { Thermostats } from "./thermostats.ts";
 
 const params = v.object({ room: roomParameter });
@@ -80,6 +80,6 @@ export function checkThermostatChanges(
     if (who && typeof value === "number") orRefuse(checkVisitorTarget("temperature", value));
   }
   for (const { key, value } of targetTable.writtenBy(changes)) {
-    if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.checkDate(key));
+    if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.choices.checkDate(key));
   }
 }

@@ -20,7 +20,7 @@ export function roomProblems(
   thermostats: Thermostats,
   context: FeatureContext,
 ): readonly Problem[] {
-  const rooms = context.use(roomsFeature).withoutAdvice();
+  const rooms = context.use(roomsFeature).list();
   const thermostatOf = new Map(thermostats.all().map((one) => [one.room, one]));
   const hasOldValue = rooms.some(({ readings }) => readings.some(({ stale }) => stale));
   const causeOf = hasOldValue ? causesOfOldValues(context) : () => undefined;

@@ -1,5 +1,4 @@
 import type { Change } from "#base/change";
-import type { Kind } from "#base/readings/kind";
 import type {
   Preset,
   ThermostatMode,
@@ -15,17 +14,11 @@ import { endOfDay, hoursOf, workingPeriod } from "#base/time/week";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { isAirConditioner, isValve } from "#firmware-bridge/outputs/catalogue";
+import { calendarsFeature } from "../calendars/feature.ts";
 import type { OutputDevice } from "../devices/devices.ts";
-import { officeWallMs } from "../nodes/office-clock.ts";
+import { nodesFeature } from "../nodes/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
-import { storedTemperature } from "../rooms/targets.ts";
-import type { RoomView } from "../rooms/views.ts";
-import { settingsFeature } from "../settings/feature.ts";
-import { officeWeek } from "../settings/week.ts";
-import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
-import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
-import { presetChange } from "./changes.ts";
 import {
   allOwnDevices,
   type Equipment,
@@ -33,37 +26,36 @@ import {
   JOBS,
   modesOf,
   ownDevices,
-} from "./equipment.ts";
+} from "../rooms/targets/equipment.ts";
+import { thermostatTable } from "../rooms/targets/tables.ts";
+import type { ThermostatChoices } from "../rooms/targets/thermostat-choices.ts";
+import type { RoomView } from "../rooms/views.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { officeWeek } from "../settings/week.ts";
+import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
+import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
+import { presetChange } from "./changes.ts";
+import { isDoing, overrideIn, presentRow } from "./output-state.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
-import { headStartTable, thermostatTable } from "./tables.ts";
-import { usualTemperatures } from "./usual-temperatures.ts";
+import { headStartTable } from "./tables.ts";
 
 /** Stands for working hours that don't begin in the next weeks. */
 const FAR_MS = 365 * DAY_MS;
-/** Comparing the clocks of all Pis takes a look at all entries, so it is done this seldom. */
-const COMPARE_MS = 10 * SECOND_MS;
-/** The time of the office is known no better than this. */
-const CLOCK_ERROR_MS = 2 * MINUTE_MS;
 /** The expected start of heating is rounded to this, because it moves with each reading. */
 const START_STEP_MS = 10 * MINUTE_MS;
 
 /** Reads the thermostats of the office, and sets them for visitors. */
 export class Thermostats {
-  /** Control replaces this to say whether an output heats, or cools. */
-  isRunning = (_: OutputDevice, _job: keyof Equipment) => false;
-  /** Control replaces this to say what keeps an output from following its thermostat. */
-  overrideOf = (_: OutputDevice): ThermostatOverride | undefined => undefined;
-  /** Calendars replace this with the times for which a room has to be warm, sorted. */
-  bookedSpans = (_room: string): readonly { fromMs: Millis; toMs: Millis }[] => [];
-  /** When the clocks were last compared, and how far the office was ahead of this Pi. */
-  private compared = { atMs: -Infinity, aheadMs: 0 };
+  readonly choices: ThermostatChoices;
 
-  constructor(readonly context: FeatureContext) {}
+  constructor(readonly context: FeatureContext) {
+    this.choices = context.use(roomsFeature).targets.choices;
+  }
 
   all(): readonly ThermostatDocument[] {
     const equipped = equipmentByRoom(this.context.replica);
     if (equipped.size === 0) return [];
-    const rooms = this.context.use(roomsFeature).withoutAdvice();
+    const rooms = this.context.use(roomsFeature).list();
     return rooms.flatMap((room) => {
       const equipment = equipped.get(room.room);
       return equipment ? this.documentOf(room, equipment) : [];
@@ -73,7 +65,7 @@ export class Thermostats {
   /** Undefined for a room without heating and cooling. */
   of(room: string): ThermostatDocument | undefined {
     const equipment = equipmentByRoom(this.context.replica).get(room);
-    const rooms = this.context.use(roomsFeature).withoutAdvice();
+    const rooms = this.context.use(roomsFeature).list();
     const view = rooms.find((one) => one.room === room);
     return equipment && view && this.documentOf(view, equipment);
   }
@@ -86,7 +78,7 @@ export class Thermostats {
   ): Result<void, WriteRefusal> {
     const { context } = this;
     let result = this.check(room, mode);
-    if (result.ok && preset) result = this.checkDate({ room, kind: "temperature" });
+    if (result.ok && preset) result = this.choices.checkDate({ room, kind: "temperature" });
     if (result.ok && mode)
       result = thermostatTable.setAsVisitor(context, { room, field: "mode" }, mode, who);
     if (!result.ok || preset === undefined) return result;
@@ -124,7 +116,7 @@ export class Thermostats {
     const hasBegun = ({ origin }: { origin: FeatureContext["self"] }) =>
       headStartTable.get(replica, origin, room)?.untilMs === untilMs;
     return {
-      today: this.todayOf(room),
+      today: this.choices.todayOf(room),
       workInMs: nowMs < CLOCK_SET_S * SECOND_MS ? undefined : workInMs,
       isEarly: isNear && [...replica.origins()].some(hasBegun),
       isOccupied: view?.occupancy?.state === "taken",
@@ -145,69 +137,17 @@ export class Thermostats {
     return own === undefined ? week : { ...week, hours: hoursOf(own) };
   }
 
-  /** The usual temperature that a room's thermostat shows in its mode, in °C. */
-  usualOf(room: string): number {
-    return (this.policyOf(room) ?? this.context.use(settingsFeature).now.thermostat).usual;
-  }
-
-  /** A person's target or preset, if she has set it today. */
-  todayOf(room: string): number | Preset | undefined {
-    const target = storedTemperature(this.context.replica, room);
-    if (target === undefined || !this.isToday(Date.parse(target.at))) return undefined;
-    return target.value === null ? target.preset : Number(target.value);
-  }
-
-  /**
-   * Whether a target that was set at this time still counts. One from up to a day ahead does,
-   * because clocks go back in a power cut. While no Pi knows the time, the last known day lasts.
-   */
-  private isToday(setMs: Millis): boolean {
-    const { replica } = this.context;
-    const nowMs = this.nowMs();
-    const endMs = endOfDay(officeWeek(replica).zone, setMs);
-    if (nowMs < CLOCK_SET_S * SECOND_MS) return replica.clock.latest.wallMs < endMs;
-    return setMs < nowMs + DAY_MS && nowMs < endMs;
-  }
-
-  /** Refuses a target for today if this Pi would give it another date than the office has. */
-  checkDate({ room, kind }: { room: string; kind: Kind }): Result<void, WriteRefusal> {
-    const ownMs = this.context.clock.wallMs();
-    const nowMs = this.nowMs();
-    const isAhead = ownMs > endOfDay(this.weekOf(room).zone, nowMs) + CLOCK_ERROR_MS;
-    const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
-    if (isRight || kind !== "temperature" || !this.policyOf(room)) return ok(undefined);
-    const detail = "the clock of this Pi is wrong: set the target through another Pi";
-    return err({ status: 503, detail });
-  }
-
   /** A stored change as it counts now. Signing an ended target again would bring it back. */
   inForce(change: Change): Change {
     const { room = "", kind } = targetTable.keyOf(change.key) ?? {};
     const isForOneDay = kind === "temperature" && this.policyOf(room) !== undefined;
-    const hasEnded = isForOneDay && this.todayOf(room) === undefined;
+    const hasEnded = isForOneDay && this.choices.todayOf(room) === undefined;
     return hasEnded ? presetChange(room, undefined, null) : change;
   }
 
-  /** A new thermostat is off until somebody sets a mode or a temperature. */
-  isSetUp(room: string): boolean {
-    const { replica } = this.context;
-    const rows = [
-      thermostatTable.row(replica, { room, field: "mode" }),
-      thermostatTable.row(replica, { room, field: "usual" }),
-      thermostatTable.row(replica, { room, field: "usual_cooling" }),
-      targetTable.row(replica, { room, kind: "temperature" }),
-    ];
-    return rows.some((row) => row !== undefined);
-  }
-
-  /** The time of the office. Of two clocks the later counts, because a power cut stops a clock. */
+  /** The time of the office, in Unix milliseconds. */
   nowMs(): Millis {
-    const { clock } = this.context;
-    const wallMs = clock.wallMs();
-    if (Math.abs(wallMs - this.compared.atMs) > COMPARE_MS) {
-      this.compared = { atMs: wallMs, aheadMs: officeWallMs(this.context, "later") - wallMs };
-    }
-    return wallMs + this.compared.aheadMs;
+    return this.context.use(nodesFeature).time.nowMs();
   }
 
   /** Whether it is working time, and when that changes. Outside it, a booking counts as such. */
@@ -215,7 +155,10 @@ export class Thermostats {
     const period = { ...workingPeriod(this.weekOf(room), nowMs), isBooking: false };
     const next = period.isWorking
       ? undefined
-      : this.bookedSpans(room).find(({ toMs }) => toMs > nowMs);
+      : this.context
+          .use(calendarsFeature)
+          .warmedSpans(room)
+          .find(({ toMs }) => toMs > nowMs);
     if (next === undefined || next.fromMs >= (period.untilMs ?? Infinity)) return period;
     const isWorking = next.fromMs <= nowMs;
     return { isWorking, untilMs: isWorking ? next.toMs : next.fromMs, isBooking: true };
@@ -227,18 +170,12 @@ export class Thermostats {
   }
 
   private policyWith(room: string, equipment: Equipment, tried?: ThermostatMode): ThermostatPolicy {
-    const { replica, use } = this.context;
-    const { frost, ...settings } = use(settingsFeature).now.thermostat;
-    const modes = modesOf(equipment);
-    const chosen = thermostatTable.get(replica, { room, field: "mode" }) ?? "auto";
-    // A mode whose devices were removed is off, but auto uses what is left.
-    const possible = modes.find((mode) => mode === (chosen === "auto" ? modes.at(-1) : chosen));
-    const mode = tried ?? ((this.isSetUp(room) && possible) || "off");
-    const { heating, cooling } = usualTemperatures(replica, settings, room, equipment);
+    const { frost, ...settings } = this.context.use(settingsFeature).now.thermostat;
+    const { mode, usual, heating, cooling } = this.choices.of(room, equipment, tried);
     return {
       ...settings,
       mode,
-      usual: mode === "cool" || equipment.heating.length === 0 ? cooling : heating,
+      usual,
       // A Pi of 0.3.0 can't check a receipt with this field, so it is there only where it counts.
       usualCooling: mode === "auto" && cooling > heating ? cooling : undefined,
       frost: equipment.heating.length > 0 ? frost : undefined,
@@ -252,7 +189,7 @@ export class Thermostats {
     const fresh = readings.find(({ kind, stale }) => kind === "temperature" && !stale);
     const temperature = fresh && Number(fresh.value);
     const running = JOBS.find((job) =>
-      allOwnDevices(equipment).some((device) => this.isRunning(device, job)),
+      allOwnDevices(equipment).some((device) => isDoing(this.context, device, job)),
     );
     const isHeating = running === "heating";
     const aim = aimOf(policy, facts, { temperature, isHeating });
@@ -309,8 +246,9 @@ export class Thermostats {
     { state, heatTo, coolTo }: Aim,
     temperature = Number.NaN,
   ): ThermostatOverride | undefined {
-    const ofHeaters = ownDevices(heating).map(this.overrideOf);
-    const ofCoolers = ownDevices(cooling).map(this.overrideOf);
+    const overrideOf = (device: OutputDevice) => overrideIn(presentRow(this.context, device));
+    const ofHeaters = ownDevices(heating).map(overrideOf);
+    const ofCoolers = ownDevices(cooling).map(overrideOf);
     const isFrost = state === "frost";
     if (!isFrost && [...ofHeaters, ...ofCoolers].includes("on-by-hand")) return "on-by-hand";
     if (heatTo === undefined && coolTo === undefined) return undefined;

@@ -5,7 +5,7 @@ import { utf8 } from "#base/bytes/bytes";
 import { randomInt, SeededRandom } from "#base/random";
 import { decide } from "#office/control/decide";
 import { checkReceipt, type Receipt, receiptOf } from "#office/control/receipt";
-import { receiptRecord } from "#office/control/tables";
+import { receiptRecord } from "#office/devices/outputs/tables";
 import { randomCase, randomThermostatCase } from "./control-cases.ts";
 
 const CASES = 10_000;

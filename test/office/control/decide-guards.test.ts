@@ -5,7 +5,7 @@ import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { decide } from "#office/control/decide";
 import type { ControlFacts, OutputPolicy } from "#office/control/inputs";
-import { CLAIMS } from "#office/control/thermostat-wish";
+import { CLAIMS } from "#office/devices/outputs/tables";
 import { HEATER, roomAt, THERMOSTAT, WORKING } from "./control-cases.ts";
 
 const COOLER: OutputPolicy = {

@@ -3,10 +3,14 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { rowsOf } from "#office/control/output-publisher";
 import type { ReceiptDocument } from "#office/control/schemas";
-import { BY_HAND_MS_MAX, type OutputRecord, outputTable } from "#office/control/tables";
 import { officeDevices } from "#office/devices/devices";
+import {
+  BY_HAND_MS_MAX,
+  type OutputRecord,
+  outputTable,
+  rowsOf,
+} from "#office/devices/outputs/tables";
 import { ADDRESS, heatedByPlug, PAUSE_MS } from "./plug-office.ts";
 
 const HIGHEST = Number.MAX_SAFE_INTEGER;

@@ -56,7 +56,7 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
     }
   };
   const shown = (kind: Kind) => {
-    const rooms = reader.use(roomsFeature).withoutAdvice();
+    const rooms = reader.use(roomsFeature).list();
     const found = rooms.find(({ room }) => room === "lab")?.readings.find((r) => r.kind === kind);
     return found?.stale ? "stale" : found?.value;
   };

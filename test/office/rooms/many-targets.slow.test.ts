@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { OfficeTime } from "#office/nodes/office-clock";
 import { placeChange, roomChange } from "#office/rooms/changes";
 import { CurrentRooms } from "#office/rooms/current-rooms";
-import { Targets, targetViews } from "#office/rooms/targets";
+import { targetViews } from "#office/rooms/targets/stored-targets";
+import { Targets } from "#office/rooms/targets/targets";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
@@ -14,7 +17,8 @@ function largeOffice() {
   const site = new Site(1, "pi");
   const { self, replica, mesh } = site.at(0);
   const context = contextWith({ self, replica, mesh, clock: new ManualClock(0) });
-  const targets = new Targets(context);
+  // Without thermostats, targets use no other feature.
+  const targets = new Targets(context as FeatureContext, new OfficeTime(context));
   for (let at = 0; at < 200; at++) {
     const room = `room-${at}`;
     assert.ok(targets.set(room, "temperature", 21, "Ana").ok);

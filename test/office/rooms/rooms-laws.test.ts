@@ -10,7 +10,7 @@ import { phoneChange } from "#office/people/changes";
 import { roomRules } from "#office/rooms/chosen-sensors";
 import { CurrentRooms, singleRooms } from "#office/rooms/current-rooms";
 import { passagesTable, targetTable } from "#office/rooms/tables";
-import { targetViews } from "#office/rooms/targets";
+import { targetViews } from "#office/rooms/targets/stored-targets";
 import { simRemoval } from "../../simulator/trust.ts";
 import { Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews } from "../../support/reading-views.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { targetTable } from "#office/rooms/tables";
-import { targetViews } from "#office/rooms/targets";
+import { targetViews } from "#office/rooms/targets/stored-targets";
 import { meet, Site } from "../../support/office-site.ts";
 
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;

@@ -6,7 +6,7 @@ import { phoneChange } from "#office/people/changes";
 import { pictureChanges, placeChange, targetChange } from "#office/rooms/changes";
 import { pictureBytes, planPictures } from "#office/rooms/plan";
 import { placeTable } from "#office/rooms/tables";
-import { targetViews } from "#office/rooms/targets";
+import { targetViews } from "#office/rooms/targets/stored-targets";
 import { currentSettings } from "#office/settings/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";

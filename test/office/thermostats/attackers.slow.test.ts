@@ -8,7 +8,7 @@ import { writeRecord } from "#mesh/tables/register-write";
 import { carryChanges } from "#office/access/changes";
 import { switchChange } from "#office/control/changes";
 import type { SwitchableDocument } from "#office/control/schemas";
-import { BY_HAND_MS_MAX, outputTable } from "#office/control/tables";
+import { BY_HAND_MS_MAX, outputTable } from "#office/devices/outputs/tables";
 import { targetChange } from "#office/rooms/changes";
 import { zoneTable } from "#office/settings/tables";
 import { hoursChange, modeChange, presetChange, usualChanges } from "#office/thermostats/changes";

@@ -25,7 +25,7 @@ import { readingMetrics } from "#office/rooms/metrics";
 import { occupancies } from "#office/rooms/occupancy";
 import { roomViews } from "#office/rooms/rooms";
 import { roomDocument } from "#office/rooms/schemas";
-import { targetViews } from "#office/rooms/targets";
+import { targetViews } from "#office/rooms/targets/stored-targets";
 import { officeWeek } from "#office/settings/week";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";

@@ -3,10 +3,6 @@
 import type { Result } from "#base/result";
 import type { Millis } from "#base/time/time";
 
-/** With these limits, a room takes at most 5 kB, and one Pi can share the bookings of 300. */
-export const BOOKINGS_MAX = 64;
-export const TITLE_BYTES_MAX = 60;
-
 export interface Booking {
   readonly fromMs: Millis;
   readonly toMs: Millis;

@@ -7,7 +7,8 @@ import { groupBy } from "#base/group-by";
 import { visibleText } from "#base/text/visible-text";
 import { DAY_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { isZone, localDate } from "#base/time/week";
-import { type Booking, type BookingsQuery, TITLE_BYTES_MAX } from "./messages.ts";
+import { TITLE_BYTES_MAX } from "../../rooms/views.ts";
+import type { Booking, BookingsQuery } from "./messages.ts";
 
 /** Enough for a rule that has repeated each day for 80 years, or each hour for three. */
 const STEPS_MAX = 60_000;

@@ -7,7 +7,8 @@ import { createDispatcher } from "#base/network/dispatcher";
 import { ProxyFailure } from "#base/network/proxy";
 import { err, ok } from "#base/result";
 import { SECOND_MS } from "#base/time/time";
-import { BOOKINGS_MAX, type FeedAnswer, type FeedRequest } from "./messages.ts";
+import { BOOKINGS_MAX } from "../../rooms/views.ts";
+import type { FeedAnswer, FeedRequest } from "./messages.ts";
 import { bookingsIn } from "./occurrences.ts";
 
 /** Ten years of a busy room at Google, with all descriptions, take about 8 MB. A guess. */

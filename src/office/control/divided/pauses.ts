@@ -1,6 +1,6 @@
 import type { FeatureContext } from "#feature/feature";
 import type { OutputDevice } from "../../devices/devices.ts";
-import { rowsOf } from "../output-publisher.ts";
+import { rowsOf } from "../../devices/outputs/tables.ts";
 import type { OutputControl } from "../own-output.ts";
 import type { Rivals } from "./missing-pis.ts";
 

@@ -3,7 +3,8 @@ import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { OutputDevice } from "../../devices/devices.ts";
-import { memoryIn, pressIn, rowsOf } from "../output-publisher.ts";
+import { rowsOf } from "../../devices/outputs/tables.ts";
+import { memoryIn, pressIn } from "../output-publisher.ts";
 import { byHandMs, type OutputControl } from "../own-output.ts";
 import { OwnValve } from "../own-valve.ts";
 

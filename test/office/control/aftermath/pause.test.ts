@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
-import { outputTable } from "#office/control/tables";
+import { outputTable } from "#office/devices/outputs/tables";
 import { heatedByPlug, PAUSE_MS } from "../plug-office.ts";
 
 async function restingHeater(context: TestContext) {

@@ -31,7 +31,7 @@ async function officeWith(context: TestContext, model: Parameters<typeof announc
       await office.run(SECOND_MS);
       const lab = reader
         .use(roomsFeature)
-        .withoutAdvice()
+        .list()
         .find(({ room }) => room === "lab");
       const reading = lab?.readings.find(({ kind }) => kind === "temperature");
       assert.equal(reading?.stale, false, `after ${second} s with ${temperature} °C`);
@@ -99,7 +99,7 @@ for (const how of ["retained", undefined] as const) {
     office.broker.publish("zigbee2mqtt/air/availability", { state: "offline" }, how);
     await office.run(600 * SECOND_MS);
 
-    const rooms = office.pis.flatMap((pi) => pi.use(roomsFeature).withoutAdvice());
+    const rooms = office.pis.flatMap((pi) => pi.use(roomsFeature).list());
     assert.equal(rooms.flatMap(({ readings }) => readings).filter(({ stale }) => !stale).length, 0);
 
     office.broker.publish("zigbee2mqtt/air/availability", { state: "online" }, how);

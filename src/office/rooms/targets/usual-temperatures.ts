@@ -1,6 +1,6 @@
 import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { settingsTable } from "../settings/tables.ts";
+import { settingsTable } from "../../settings/tables.ts";
 import type { Equipment } from "./equipment.ts";
 import { thermostatTable } from "./tables.ts";
 

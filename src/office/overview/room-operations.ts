@@ -1,13 +1,13 @@
-// Adds, changes and deletes rooms.
+// Shows, adds, changes and deletes rooms.
 
 import * as v from "valibot";
 import { ROOM_NAME_PATTERN } from "#base/text/room-name";
-import { described, textParameter } from "#feature/fields";
-import { type Operation, operation } from "#feature/operation";
-import { roomChange } from "./changes.ts";
-import type { Rooms } from "./feature.ts";
-import { additionOf, deletionOf } from "./room-life.ts";
-import { knownView } from "./room-of-request.ts";
+import { described, list, roomParameter, textParameter } from "#feature/fields";
+import { encodedJson, type Operation, operation } from "#feature/operation";
+import { roomChange } from "../rooms/changes.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { additionOf, deletionOf } from "../rooms/room-life.ts";
+import { knownView } from "../rooms/room-of-request.ts";
 import {
   newRoomBody,
   roomChangesBody,
@@ -15,7 +15,9 @@ import {
   roomDocument,
   roomSchema,
   roomSettingsBody,
-} from "./schemas.ts";
+  roomsJson,
+} from "../rooms/schemas.ts";
+import type { RoomOverview } from "./rooms.ts";
 
 /** The examples go on with the room that `POST /v1/rooms` has added. */
 const ofRoom = v.object({
@@ -25,7 +27,21 @@ const NO_ROOM = "Unknown room.";
 const NAME_TAKEN = "Another room has this name.";
 const NOT_EMPTY = "A Pi or a device is in the room.";
 
-export const roomLifeOperations: readonly Operation<Rooms>[] = [
+export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
+  operation({
+    at: "GET /v1/rooms",
+    summary: "All rooms with their newest readings",
+    returns: list(roomSchema),
+    run: (_, { rooms }) => encodedJson(roomsJson(rooms.list())),
+  }),
+  operation({
+    at: "GET /v1/rooms/{room}",
+    summary: "One room",
+    params: v.object({ room: roomParameter }),
+    returns: roomSchema,
+    answers: { 404: NO_ROOM },
+    run: ({ params }, { rooms }) => roomDocument(knownView(params.room, rooms)),
+  }),
   operation({
     at: "POST /v1/rooms",
     summary: "Add a room",
@@ -33,8 +49,8 @@ export const roomLifeOperations: readonly Operation<Rooms>[] = [
     body: newRoomBody,
     returns: roomSchema,
     answers: { 201: "The new room.", 409: NAME_TAKEN },
-    run: async ({ body, caller }, rooms) => {
-      const { room, changes } = additionOf(body, rooms);
+    run: async ({ body, caller, context }, { rooms }) => {
+      const { room, changes } = additionOf(body, context.use(roomsFeature));
       await caller.change(changes);
       return roomDocument(knownView(room, rooms));
     },
@@ -47,7 +63,7 @@ export const roomLifeOperations: readonly Operation<Rooms>[] = [
     body: roomSettingsBody,
     returns: roomSchema,
     answers: { 404: NO_ROOM, 409: NAME_TAKEN },
-    run: async ({ params, body, caller }, rooms) => {
+    run: async ({ params, body, caller }, { rooms }) => {
       const before = roomDocument(knownView(params.room, rooms));
       await caller.change([roomChange(before, body)]);
       return roomDocument(knownView(before.room, rooms));
@@ -59,8 +75,8 @@ export const roomLifeOperations: readonly Operation<Rooms>[] = [
     needs: "administrator",
     params: ofRoom,
     answers: { 204: "Deleted.", 404: NO_ROOM, 409: NOT_EMPTY },
-    run: ({ params, caller }, rooms) =>
-      caller.change(deletionOf(knownView(params.room, rooms), rooms).changes),
+    run: ({ params, caller, context }, { rooms }) =>
+      caller.change(deletionOf(knownView(params.room, rooms), context.use(roomsFeature)).changes),
   }),
   operation({
     at: "POST /v1/changes/room",
@@ -69,9 +85,9 @@ export const roomLifeOperations: readonly Operation<Rooms>[] = [
     body: roomChangesBody,
     returns: roomChangesSchema,
     answers: { 404: NO_ROOM, 409: `${NAME_TAKEN} Or: ${NOT_EMPTY}` },
-    run: ({ body }, rooms) =>
+    run: ({ body, context }, { rooms }) =>
       "add" in body
-        ? additionOf(body.add, rooms)
-        : deletionOf(knownView(body.delete, rooms), rooms),
+        ? additionOf(body.add, context.use(roomsFeature))
+        : deletionOf(knownView(body.delete, rooms), context.use(roomsFeature)),
   }),
 ];

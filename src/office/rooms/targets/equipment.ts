@@ -2,9 +2,9 @@ import type { ThermostatMode } from "#base/readings/thermostat";
 import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
-import { DEVICE_SOURCES, type OutputDevice, officeDevices } from "../devices/devices.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
-import { nodeTable } from "../nodes/tables.ts";
+import { DEVICE_SOURCES, type OutputDevice, officeDevices } from "../../devices/devices.ts";
+import { nodeRoom } from "../../nodes/nodes.ts";
+import { nodeTable } from "../../nodes/tables.ts";
 import { thermostatTable } from "./tables.ts";
 
 /** The devices that heat and cool a room, shared ones too. An air conditioner may do both. */

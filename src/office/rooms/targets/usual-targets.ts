@@ -1,13 +1,13 @@
 import { localTime } from "#base/time/week";
 import { instant } from "#feature/fields";
-import { nodeName } from "../nodes/nodes.ts";
-import { writerOf } from "../people/phones.ts";
-import type { AnyTargetView, TargetView } from "../rooms/views.ts";
-import { settingsFeature } from "../settings/feature.ts";
-import { officeWeek } from "../settings/week.ts";
-import { equipmentByRoom } from "./equipment.ts";
+import { nodeName } from "../../nodes/nodes.ts";
+import { writerOf } from "../../people/phones.ts";
+import { settingsFeature } from "../../settings/feature.ts";
+import { officeWeek } from "../../settings/week.ts";
+import type { AnyTargetView, TargetView } from "../views.ts";
+import { type Equipment, equipmentByRoom } from "./equipment.ts";
 import { thermostatTable } from "./tables.ts";
-import type { Thermostats } from "./thermostats.ts";
+import type { ThermostatChoices } from "./thermostat-choices.ts";
 
 type AllTargets = readonly AnyTargetView[];
 
@@ -15,14 +15,14 @@ type AllTargets = readonly AnyTargetView[];
  * Returns a function that gives the targets which count now. A room with a thermostat has its usual
  * temperature as its target, unless a person has set another one today.
  */
-export function usualTargets(thermostats: Thermostats): (stored: AllTargets) => AllTargets {
-  const { replica, use } = thermostats.context;
+export function usualTargets(choices: ThermostatChoices): (stored: AllTargets) => AllTargets {
+  const { replica, use } = choices.context;
   let cached: { readonly basis: readonly unknown[]; readonly targets: AllTargets } | undefined;
   /** A room is computed again if its target is another object. */
   let views = new Map<string, TargetView>();
 
-  const usualView = (room: string): TargetView => {
-    const value = thermostats.usualOf(room);
+  const usualView = (room: string, equipment: Equipment): TargetView => {
+    const value = choices.of(room, equipment).usual;
     const row = (["usual", "usual_cooling"] as const)
       .map((field) => thermostatTable.row(replica, { room, field }))
       .find((one) => one?.value === value);
@@ -47,13 +47,14 @@ export function usualTargets(thermostats: Thermostats): (stored: AllTargets) => 
     const rooms = equipmentByRoom(replica);
     if (rooms.size === 0) return stored;
     const week = officeWeek(replica);
-    const { date } = localTime(week.zone, thermostats.nowMs());
+    const { date } = localTime(week.zone, choices.time.nowMs());
     const settings = use(settingsFeature).now;
     const basis = [stored, rooms, week, date, settings, thermostatTable.rows(replica)];
     if (cached?.basis.every((part, at) => part === basis[at])) return cached.targets;
     const hasUsual = (room: string) =>
-      thermostats.isSetUp(room) && typeof thermostats.todayOf(room) !== "number";
-    views = new Map([...rooms.keys()].filter(hasUsual).map((room) => [room, usualView(room)]));
+      choices.isSetUp(room) && typeof choices.todayOf(room) !== "number";
+    const withUsual = [...rooms].filter(([room]) => hasUsual(room));
+    views = new Map(withUsual.map(([room, equipment]) => [room, usualView(room, equipment)]));
     const hasEnded = ({ room, kind, value }: AnyTargetView) =>
       kind === "temperature" && value !== null && views.has(room);
     cached = { basis, targets: [...stored.filter((one) => !hasEnded(one)), ...views.values()] };

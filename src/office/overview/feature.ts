@@ -1,0 +1,33 @@
+// Overview: joins the facts of earlier features into the documents that people see.
+//
+// It writes no table. Every Pi builds the documents from its own replica, so nothing is lost when
+// one dies.
+
+import type { Feature } from "#feature/feature";
+import { liveList } from "#feature/live-list";
+import { roomDocument, roomSchema } from "../rooms/schemas.ts";
+import { roomDocumentOperations } from "./room-operations.ts";
+import { hasOnlySlowNews, RoomOverview } from "./rooms.ts";
+import { targetOperations } from "./target-operations.ts";
+
+interface Overview {
+  readonly rooms: RoomOverview;
+}
+
+export const overviewFeature: Feature<Overview> = {
+  tag: "Rooms and readings",
+  operations: [...roomDocumentOperations, ...targetOperations],
+  live: [
+    // Rooms are compared as views, because an unchanged one stays the same object.
+    liveList({
+      name: "rooms",
+      schema: roomSchema,
+      read: ({ rooms }: Overview) => rooms.list(),
+      keyOf: ({ room }) => room,
+      documentOf: roomDocument,
+      restless: ["ageMs", "movedMs", "passedMs", "likelihood"],
+      canWait: hasOnlySlowNews,
+    }),
+  ],
+  create: (context) => ({ rooms: new RoomOverview(context) }),
+};

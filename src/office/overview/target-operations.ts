@@ -1,0 +1,87 @@
+import * as v from "valibot";
+import type { Kind } from "#base/readings/kind";
+import { targetValue } from "#base/readings/target-value";
+import { roomKey } from "#base/text/room-name";
+import { optionalField, roomKindParameter, roomParameter } from "#feature/fields";
+import type { Operation } from "#feature/operation";
+import { operation, orRefuse, Refused } from "#feature/operation";
+import { visitorAddress } from "../people/phones.ts";
+import { newRoomChanges, targetChange } from "../rooms/changes.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { findRoom } from "../rooms/find-room.ts";
+import { knownRoom } from "../rooms/room-of-request.ts";
+import { isFollowed } from "../rooms/room-state.ts";
+import type { RoomTargetDocument } from "../rooms/schemas.ts";
+import { roomTargetSchema, targetBody } from "../rooms/schemas.ts";
+import type { Targets } from "../rooms/targets/targets.ts";
+import type { RoomOverview } from "./rooms.ts";
+
+const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
+const NO_ROOM = "Unknown room.";
+
+export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
+  operation({
+    at: "GET /v1/targets/{room}/{kind}",
+    summary: "The target of a room",
+    params: ofKind,
+    returns: roomTargetSchema,
+    answers: { 404: "There is no target." },
+    run: ({ params: { room: text, kind }, context }, { rooms }) => {
+      const { targets } = context.use(roomsFeature);
+      return oneTarget(knownRoom(text, rooms), kind, targets, rooms);
+    },
+  }),
+  operation({
+    at: "PUT /v1/targets/{room}/{kind}",
+    summary: "Set a target, as a visitor or with a link",
+    needs: "use",
+    params: ofKind,
+    query: v.strictObject({
+      create: optionalField(v.picklist(["yes", "no"]), "yes: an administrator's new room."),
+    }),
+    body: targetBody,
+    returns: roomTargetSchema,
+    answers: { 200: "The new target.", 404: NO_ROOM, 422: "The value does not fit the kind." },
+    run: async ({ params: { room: text, kind }, query, body, caller, context }, { rooms }) => {
+      const { targets } = context.use(roomsFeature);
+      const mayCreate = query.create === "yes" && caller.role === "administrator";
+      const isNew = mayCreate && findRoom(text, rooms.list()) === undefined;
+      const room = isNew ? roomKey(text) : knownRoom(text, rooms);
+      const value = orRefuse(targetValue(kind, body.value));
+      const visitor = caller.signer ? undefined : visitorAddress(await caller.host(), caller.ip);
+      const before = targets.before(room, kind, visitor);
+      const target = targetChange(room, kind, value, before, targets.get(room, kind)?.value);
+      await caller.change([...(isNew ? newRoomChanges(text) : []), target]);
+      return oneTarget(room, kind, targets, rooms);
+    },
+  }),
+  operation({
+    at: "DELETE /v1/targets/{room}/{kind}",
+    summary: "Clear a target. This also succeeds if there is none",
+    needs: "use",
+    params: ofKind,
+    answers: { 204: "Cleared.", 404: NO_ROOM },
+    run: async ({ params: { room: text, kind }, caller, context }, { rooms }) => {
+      const { targets } = context.use(roomsFeature);
+      const room = knownRoom(text, rooms);
+      const before = targets.before(room, kind, undefined);
+      if (before !== null) await caller.change([targetChange(room, kind, null, before)]);
+    },
+  }),
+];
+
+function oneTarget(
+  room: string,
+  kind: Kind,
+  targets: Targets,
+  rooms: RoomOverview,
+): RoomTargetDocument {
+  const target = targets.get(room, kind);
+  if (target === undefined) throw new Refused(404, `${room} has no target for ${kind}`);
+  const { preset: _, ...document } = target;
+  const view = rooms.list().find((one) => one.room === room);
+  if (isFollowed(view, kind)) return document;
+
+  const missing = kind === "temperature" ? "heating, cooling or a rule" : "a rule";
+  return { ...document, warning: `nothing in ${room} follows this target: add ${missing}` };
+}

@@ -1,0 +1,56 @@
+import { oncePer } from "#base/once-per";
+import { isBooleanKind, unitOf } from "#base/readings/kind";
+import { instant } from "#feature/fields";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
+import { phoneTable } from "../../network/tables.ts";
+import { nodeName } from "../../nodes/nodes.ts";
+import { nodeTable } from "../../nodes/tables.ts";
+import { writerOf } from "../../people/phones.ts";
+import { targetTable } from "../tables.ts";
+import type { AnyTargetView } from "../views.ts";
+
+type TargetRow = NonNullable<ReturnType<typeof targetTable.row>>;
+
+/** All targets, cleared ones too. Each is the same object until it or a name changes. */
+export const targetViews = ofTables([targetTable, nodeTable, phoneTable], (replica) =>
+  targetTable.rows(replica).map(viewsIn(replica)),
+);
+
+/** Nodes and phones have the names of who set a target. */
+const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
+  oncePer((row: TargetRow): AnyTargetView => {
+    const { room, kind } = row.key;
+    const shown = (stored: number | null = null) =>
+      stored !== null && isBooleanKind(kind) ? stored !== 0 : stored;
+    // A value wins over clearing at the same time, so that no target disappears unnoticed.
+    const writes = [row, ...row.concurrent];
+    const winner = writes.find(({ value }) => typeof value?.value === "number") ?? row;
+    return {
+      room,
+      kind,
+      unit: unitOf(kind),
+      value: shown(winner.value?.value),
+      by: nodeName(replica, winner.by),
+      ...writerOf(replica, winner),
+      visitor: winner.author === undefined,
+      usual: false,
+      preset: winner.value?.preset,
+      undo: shown(winner.value?.before),
+      at: instant(winner.wallMs),
+      concurrent: writes
+        .filter((other) => other !== winner)
+        .map((other) => ({
+          value: shown(other.value?.value),
+          by: nodeName(replica, other.by),
+          at: instant(other.wallMs),
+        })),
+    };
+  }),
+);
+
+/** The last temperature that somebody set or cleared, whether it still counts or not. */
+export function storedTemperature(replica: Replica, room: string): AnyTargetView | undefined {
+  const row = targetTable.row(replica, { room, kind: "temperature" });
+  return row && viewsIn(replica)(row);
+}

@@ -1,0 +1,46 @@
+import * as v from "valibot";
+import { isVisitorTarget } from "#base/readings/target-value";
+import { THERMOSTAT_MODES, type ThermostatMode } from "#base/readings/thermostat";
+import type { WrittenHours } from "#base/time/week";
+import { roomTemperature } from "#config/office-schema";
+import { writtenHours } from "#config/week-schema";
+import { administrator } from "#feature/writers";
+import { keyOfParts, nameKey, wordKey } from "#mesh/tables/keys";
+import { register } from "#mesh/tables/register";
+import { visitorsMay } from "../../settings/tables.ts";
+import { roomUser, targetTable } from "../tables.ts";
+
+const SCHEMAS = {
+  mode: v.picklist(THERMOSTAT_MODES, `a mode is one of ${THERMOSTAT_MODES.join(", ")}`),
+  usual: roomTemperature,
+  usual_cooling: roomTemperature,
+  hours: writtenHours,
+};
+type Field = keyof typeof SCHEMAS;
+type FieldKey = { readonly room: string; readonly field: Field };
+
+/**
+ * The mode, the usual temperatures in °C and the working hours of a room. People who may set its
+ * target may set all but the hours. A target for today is in `targetTable`.
+ */
+export const thermostatTable = register<FieldKey, ThermostatMode | number | WrittenHours>({
+  name: "thermostat",
+  key: keyOfParts<FieldKey>({
+    room: nameKey,
+    field: wordKey<Field>(["mode", "usual", "usual_cooling", "hours"]),
+  }),
+  schema: ({ field }) => SCHEMAS[field],
+  writers: {
+    dependsOn: targetTable.writers.dependsOn,
+    author: (replica, signer, { key, value }) =>
+      value === undefined || key.field === "hours"
+        ? administrator(replica, signer)
+        : roomUser(replica, signer, key.room),
+    visitor: (replica, { value }) =>
+      (typeof value === "string" || isVisitorTarget("temperature", value)) &&
+      visitorsMay(replica).targets,
+  },
+  log: "with value",
+  example: { key: { room: "lab", field: "mode" }, value: "heat" },
+  lists: ["thermostats", "rooms"],
+});

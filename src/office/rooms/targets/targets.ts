@@ -1,0 +1,75 @@
+import { type Kind, UNITS, unitOf } from "#base/readings/kind";
+import { isVisitorTarget, VISITOR_TARGETS } from "#base/readings/target-value";
+import { err, ok, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import { MINUTE_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { OfficeTime } from "../../nodes/office-clock.ts";
+import { targetTable } from "../tables.ts";
+import type { AnyTargetView, TargetView } from "../views.ts";
+import { targetViews } from "./stored-targets.ts";
+import { ThermostatChoices } from "./thermostat-choices.ts";
+import { usualTargets } from "./usual-targets.ts";
+
+/** Changes of one person within this time are undone together. A guess. */
+const UNDO_TOGETHER_MS = 10 * MINUTE_MS;
+
+/** Reads the targets of rooms, and sets them for visitors. */
+export class Targets {
+  readonly choices: ThermostatChoices;
+  /** With a thermostat, a target ends at midnight, and the usual temperature follows. */
+  private readonly inForce: ReturnType<typeof usualTargets>;
+
+  constructor(
+    private readonly context: FeatureContext,
+    time: OfficeTime,
+  ) {
+    this.choices = new ThermostatChoices(context, time);
+    this.inForce = usualTargets(this.choices);
+  }
+
+  /** The targets that count now, and the cleared ones. */
+  all(): readonly AnyTargetView[] {
+    return this.inForce(targetViews(this.context.replica));
+  }
+
+  get(room: string, kind: Kind): TargetView | undefined {
+    return this.all().find(
+      (one): one is TargetView => one.room === room && one.kind === kind && one.value !== null,
+    );
+  }
+
+  /** Sets a target for a visitor such as "MQTT". Null clears it. On disk when this returns. */
+  set(room: string, kind: Kind, value: number | null, who: string): Result<void, WriteRefusal> {
+    let allowed = checkVisitorTarget(kind, value);
+    if (allowed.ok && value !== null) allowed = this.choices.checkDate({ room, kind });
+    if (!allowed.ok) return allowed;
+    const before = this.before(room, kind, value === null ? undefined : who);
+    return targetTable.setAsVisitor(this.context, { room, kind }, { value, before }, who);
+  }
+
+  /** The target that undoing a visitor's new change restores: the last one of somebody else. */
+  before(room: string, kind: Kind, visitor: string | undefined): number | null {
+    const { mesh, replica, clock } = this.context;
+    // An earlier incarnation of this node, known only to other nodes, may have set it too.
+    mesh.mergeFormerIncarnation();
+    const row = targetTable.row(replica, { room, kind });
+    const heardMs = row && replica.get(row.by, targetTable.entryKey(row.key))?.heardMs;
+    const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
+    const isSame = visitor !== undefined && row?.who === visitor && isRecent;
+    const now = this.get(room, kind);
+    const wanted = isSame ? row.value.before : now?.usual ? null : now?.value;
+    return wanted === undefined || wanted === null ? null : Number(wanted);
+  }
+}
+
+/** Refuses a target that a visitor may not set. Null clears it. */
+export function checkVisitorTarget(kind: Kind, value: number | null): Result<void, WriteRefusal> {
+  if (isVisitorTarget(kind, value)) return ok(undefined);
+  const range = VISITOR_TARGETS[kind]?.join(" to ");
+  const detail =
+    range === undefined
+      ? `visitors can't change a target for ${kind}: sign in, or use a link`
+      : `choose a value from ${range} ${UNITS[unitOf(kind)].symbol}, or sign in to set others`;
+  return err({ status: 403, detail });
+}

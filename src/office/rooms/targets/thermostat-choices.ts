@@ -1,0 +1,88 @@
+import type { Kind } from "#base/readings/kind";
+import type { Preset, ThermostatMode } from "#base/readings/thermostat";
+import { err, ok, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
+import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { endOfDay } from "#base/time/week";
+import type { FeatureContext } from "#feature/feature";
+import type { OfficeTime } from "../../nodes/office-clock.ts";
+import { settingsFeature } from "../../settings/feature.ts";
+import { officeWeek } from "../../settings/week.ts";
+import { targetTable } from "../tables.ts";
+import { type Equipment, equipmentByRoom, modesOf } from "./equipment.ts";
+import { storedTemperature } from "./stored-targets.ts";
+import { thermostatTable } from "./tables.ts";
+import { usualTemperatures } from "./usual-temperatures.ts";
+
+/** The time of the office is known no better than this. */
+const CLOCK_ERROR_MS = 2 * MINUTE_MS;
+
+/** Reads the choices that people made for rooms with heating or cooling. It needs no reading. */
+export class ThermostatChoices {
+  constructor(
+    readonly context: FeatureContext,
+    readonly time: OfficeTime,
+  ) {}
+
+  /**
+   * A room's mode, or else `tried`, and its usual temperatures in °C. `usual` is the one that its
+   * thermostat shows in that mode.
+   */
+  of(room: string, equipment: Equipment, tried?: ThermostatMode) {
+    const { replica, use } = this.context;
+    const modes = modesOf(equipment);
+    const chosen = thermostatTable.get(replica, { room, field: "mode" }) ?? "auto";
+    // A mode whose devices were removed is off, but auto uses what is left.
+    const possible = modes.find((mode) => mode === (chosen === "auto" ? modes.at(-1) : chosen));
+    const mode = tried ?? ((this.isSetUp(room) && possible) || "off");
+
+    const settings = use(settingsFeature).now.thermostat;
+    const { heating, cooling } = usualTemperatures(replica, settings, room, equipment);
+    const usual = mode === "cool" || equipment.heating.length === 0 ? cooling : heating;
+    return { mode, usual, heating, cooling };
+  }
+
+  /** A person's target or preset, if she has set it today. */
+  todayOf(room: string): number | Preset | undefined {
+    const target = storedTemperature(this.context.replica, room);
+    if (target === undefined || !this.isToday(Date.parse(target.at))) return undefined;
+    return target.value === null ? target.preset : Number(target.value);
+  }
+
+  /**
+   * Whether a target that was set at this time still counts. One from up to a day ahead does,
+   * because clocks go back in a power cut. While no Pi knows the time, the last known day lasts.
+   */
+  private isToday(setMs: Millis): boolean {
+    const { replica } = this.context;
+    const nowMs = this.time.nowMs();
+    const endMs = endOfDay(officeWeek(replica).zone, setMs);
+    if (nowMs < CLOCK_SET_S * SECOND_MS) return replica.clock.latest.wallMs < endMs;
+    return setMs < nowMs + DAY_MS && nowMs < endMs;
+  }
+
+  /** Refuses a target for today if this Pi would give it another date than the office has. */
+  checkDate({ room, kind }: { room: string; kind: Kind }): Result<void, WriteRefusal> {
+    const { replica, clock } = this.context;
+    const ownMs = clock.wallMs();
+    const nowMs = this.time.nowMs();
+    const isAhead = ownMs > endOfDay(officeWeek(replica).zone, nowMs) + CLOCK_ERROR_MS;
+    const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
+    if (isRight || kind !== "temperature" || !equipmentByRoom(replica).has(room))
+      return ok(undefined);
+    const detail = "the clock of this Pi is wrong: set the target through another Pi";
+    return err({ status: 503, detail });
+  }
+
+  /** A new thermostat is off until somebody sets a mode or a temperature. */
+  isSetUp(room: string): boolean {
+    const { replica } = this.context;
+    const rows = [
+      thermostatTable.row(replica, { room, field: "mode" }),
+      thermostatTable.row(replica, { room, field: "usual" }),
+      thermostatTable.row(replica, { room, field: "usual_cooling" }),
+      targetTable.row(replica, { room, kind: "temperature" }),
+    ];
+    return rows.some((row) => row !== undefined);
+  }
+}

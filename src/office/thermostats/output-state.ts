@@ -1,0 +1,51 @@
+// Reads from the row of an output whether it runs, and whether it follows its thermostat.
+
+import type { ThermostatOverride } from "#base/readings/thermostat";
+import type { FeatureContext } from "#feature/feature";
+import type { ClimateJob } from "#firmware-bridge/outputs/driver";
+import { type OutputDevice, servingPi } from "../devices/devices.ts";
+import { devicesFeature } from "../devices/feature.ts";
+import { CLAIMS, type OutputRecord, outputTable, rowsOf } from "../devices/outputs/tables.ts";
+
+/** The last row of an output's serving Pi. Undefined while no Pi serves it. */
+export function presentRow(
+  context: FeatureContext,
+  device: OutputDevice,
+): OutputRecord | undefined {
+  const { replica, use } = context;
+  const pi = servingPi(device, use(devicesFeature).workingPis(), replica);
+  const row = pi && outputTable.get(replica, pi, device.id);
+  // During a takeover, the row of the former Pi still counts.
+  return pi && (row && row.isOver !== 1 ? row : rowsOf(replica, device)[0]?.value);
+}
+
+/** False for a plug that has stopped answering, once its timer has ended. A valve tells itself. */
+export function isRunning(row: OutputRecord | undefined): boolean {
+  if (row?.valve !== undefined) return row.valve.state === "on";
+  return row?.mayRun === 1 && (row.state === "on" || isEndUnconfirmed(row));
+}
+
+/** Says what keeps an output from following its thermostat, if anything does. */
+export function overrideIn(row: OutputRecord | undefined): ThermostatOverride | undefined {
+  if (row?.tripped !== undefined) return "tripped";
+  if (row?.request?.state === "off") return "off-by-hand";
+  const isByRemote = row?.valve?.unit !== undefined && row.claim === CLAIMS.person;
+  if ((isByRemote || row?.request?.state === "on") && isRunning(row)) return "on-by-hand";
+  return row?.limitedUntil === undefined ? undefined : "limited";
+}
+
+/** The kind of an output. That of an air conditioner depends on its mode. */
+export function jobIn(row: OutputRecord | undefined, { config }: OutputDevice): string {
+  return row?.valve?.unit?.job ?? config.kind;
+}
+
+/** Whether an output counts as off and is to stay so, but its device may still run. */
+export function isEndUnconfirmed({ state, decision, mayRun, isConfirmed }: OutputRecord): boolean {
+  return state === "off" && decision.state === "off" && mayRun === 1 && isConfirmed !== 1;
+}
+
+/** Whether an output heats, or cools, now. */
+export function isDoing(context: FeatureContext, device: OutputDevice, job: ClimateJob): boolean {
+  const row = presentRow(context, device);
+  return isRunning(row) && jobIn(row, device) === job;
+}
