@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { LANGUAGE_CODES } from "#base/language/languages";
 import { canBeOfficeNetwork, isSubnet } from "#base/network/private-networks";
 import { RULE_DAYS, USE_THERMOSTAT } from "#base/readings/advice-rule";
 import { ROOM_KINDS } from "#base/readings/kind";
@@ -84,7 +85,7 @@ const dayPart = v.pipe(
 
 const office = mapping({
   language: optional(
-    oneOf(["en", "pt"]),
+    oneOf(LANGUAGE_CODES),
     "The language of the page, and of answers to questions that fit several. On the " +
       "page, everybody can choose another one. Default: that of the browser.",
   ),

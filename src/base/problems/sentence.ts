@@ -1,11 +1,8 @@
+import type { LanguageCode } from "../language/languages.ts";
+import { textsIn } from "../language/translate.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../time/time.ts";
 import type { Fault } from "./fault.ts";
 import { isProblemType } from "./problem-types.ts";
-import { ENGLISH_SENTENCES } from "./sentences-english.ts";
-import { PORTUGUESE_SENTENCES } from "./sentences-portuguese.ts";
-
-const LANGUAGES = { en: ENGLISH_SENTENCES, pt: PORTUGUESE_SENTENCES };
-const MAY_BE_ON = { en: "; it may still be on", pt: "; pode continuar ligado" };
 
 const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
 
@@ -15,21 +12,31 @@ const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
  */
 export function problemSentence(
   { type, figures, text }: Fault,
-  language: keyof typeof LANGUAGES,
+  language: LanguageCode,
   degrees: (degC: number) => string = celsius,
 ): string {
   if (!isProblemType(type)) return text ?? type;
 
-  const ending = figures.may_be_on === 1 ? MAY_BE_ON[language] : "";
-  return (LANGUAGES[language][type] + ending).replace(/\{(\w+)\}/g, (_, name: string) => {
-    const figure = figures[name] ?? "?";
+  const written = (name: string, figure: string | number) => {
     if (typeof figure === "string") return figure;
     if (name.endsWith("_c")) return degrees(figure);
     return name.endsWith("_s") ? span(figure) : String(figure);
+  };
+  // Another Pi names the figures. Outside of `replace`, one called "lng" would be an option.
+  const replace = Object.fromEntries(
+    Object.entries(figures).map(([name, figure]) => [name, written(name, figure)]),
+  );
+
+  const t = textsIn(language, "problems");
+  const sentence = t(`sentences.${type}`, {
+    replace,
+    ...(typeof figures.count === "number" && { count: figures.count }),
+    missingInterpolationHandler: () => "?",
   });
+  return figures.may_be_on === 1 ? t("mayBeOn", { sentence }) : sentence;
 }
 
-/** "40 s", "90 min", "3 h". Both languages write these alike. */
+/** "40 s", "90 min", "3 h". */
 function span(seconds: number): string {
   const spanMs = seconds * SECOND_MS;
   if (spanMs >= 2 * HOUR_MS) return `${Math.floor(spanMs / HOUR_MS)} h`;

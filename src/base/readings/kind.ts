@@ -187,15 +187,6 @@ export function isRoomKind(text: string): text is RoomKind {
   return isKind(text) && !isHistoryKind(text) && !["power", "energy", "relay"].includes(text);
 }
 
-export interface KindWords {
-  /** On the page. */
-  readonly title: string;
-  /** Within a sentence. */
-  readonly name: string;
-}
-
-export type UnitWords = readonly [one: string, many: string];
-
 export function isKind(text: string): text is Kind {
   return Object.hasOwn(KINDS, text);
 }

@@ -1,18 +1,10 @@
+import { LANGUAGE_CODES } from "../language/languages.ts";
+import { textsIn } from "../language/translate.ts";
 import { err, ok, type Result } from "../result.ts";
 import type { WriteRefusal } from "../service.ts";
 import { convertUnit } from "./convert-unit.ts";
 import { isBooleanKind, isKind, KINDS, type Kind, UNITS, unitOf } from "./kind.ts";
 
-const WORDS: Readonly<Record<string, boolean>> = {
-  true: true,
-  yes: true,
-  on: true,
-  sim: true,
-  false: false,
-  no: false,
-  off: false,
-  não: false,
-};
 const NUMBER = /^([+-]?\d+(?:[.,]\d+)?)\s*(\D.*)?$/;
 /** As in "1,000 ppm". */
 const THOUSANDS = /^(\d{1,3})[.,\s](\d{3})(?!\d)/;
@@ -49,7 +41,7 @@ export function targetValue(
 ): Result<number, WriteRefusal> {
   const text = String(written).trim().replace("−", "-");
   if (isBooleanKind(kind)) {
-    const wanted = WORDS[text.toLowerCase()];
+    const wanted = yesOrNo(text.toLowerCase());
     return wanted === undefined ? unreadable(`${kind} needs yes or no`) : ok(Number(wanted));
   }
   const plain = KINDS[kind].decimals === 0 ? text.replace(THOUSANDS, "$1$2") : text;
@@ -69,6 +61,13 @@ export function possibleTarget(kind: Kind, value: number): Result<number, WriteR
   const wanted = `${value} ${UNITS[unitOf(kind)].symbol}`.trim();
   const detail = `a target of ${wanted} is not possible: use ${rangeText(kind)}${hint}`;
   return err({ status: 422, detail });
+}
+
+function yesOrNo(word: string): boolean | undefined {
+  const inAllLanguages = (key: "yes" | "no") =>
+    LANGUAGE_CODES.map((code) => textsIn(code, "kinds")(key).toLowerCase());
+  if (["true", "on", ...inAllLanguages("yes")].includes(word)) return true;
+  return ["false", "off", ...inAllLanguages("no")].includes(word) ? false : undefined;
 }
 
 function rangeText(kind: Kind): string {

@@ -1,4 +1,12 @@
 /** The catalogues that come with the page. English stands in for every missing text. */
 export function catalogueFiles(): Record<string, object> {
-  return import.meta.glob("../../locales/en/*.json", { eager: true, import: "default" });
+  // Advice arrives in the office's language, so the page has to recognise it in each one.
+  return import.meta.glob(
+    [
+      "../../locales/en/*.json",
+      "../../locales/*/advice.json",
+      "!../../locales/*/{alert-messages,answers}.json",
+    ],
+    { eager: true, import: "default" },
+  );
 }

@@ -1,5 +1,5 @@
+import { textsIn } from "#base/language/translate";
 import { forEachKind } from "#base/readings/kind";
-import { ENGLISH_KINDS } from "#base/readings/kinds-english";
 import type { TargetDocument } from "#office/rooms/schemas";
 
 const plural = (count: number, one: string, many: string) => `${count} ${count === 1 ? one : many}`;
@@ -71,7 +71,7 @@ export const english = {
     count === 0 ? "No room free" : plural(count, "room free", "rooms free"),
 
   rooms: "Rooms",
-  kinds: forEachKind((kind) => ENGLISH_KINDS[kind].title),
+  kinds: forEachKind((kind) => textsIn("en", "kinds")(`${kind}.title`)),
   stuffy: "stuffy",
   motion: "detected",
   noMotion: "none",

@@ -2,9 +2,16 @@ import { useEffect, useState } from "preact/hooks";
 import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { addCatalogues } from "#base/language/translate";
 
-const FILES = import.meta.glob<object>(["../../locales/*/*.json", "!../../locales/en/*"], {
-  import: "default",
-});
+const FILES = import.meta.glob<object>(
+  [
+    "../../locales/*/*.json",
+    "!../../locales/en/*",
+    "!../../locales/*/{advice,alert-messages,answers}.json",
+  ],
+  {
+    import: "default",
+  },
+);
 
 /** The language to show for each one whose load has ended: itself, or English after a failure. */
 const outcomes = new Map<LanguageCode, LanguageCode>([["en", "en"]]);

@@ -1,5 +1,5 @@
+import { textsIn } from "#base/language/translate";
 import { forEachKind } from "#base/readings/kind";
-import { PORTUGUESE_KINDS } from "#base/readings/kinds-portuguese";
 import type { Texts } from "./english.ts";
 
 const plural = (count: number, one: string, many: string) => `${count} ${count === 1 ? one : many}`;
@@ -72,7 +72,7 @@ export const portuguese: Texts = {
     count === 0 ? "Nenhuma sala livre" : plural(count, "sala livre", "salas livres"),
 
   rooms: "Salas",
-  kinds: forEachKind((kind) => PORTUGUESE_KINDS[kind].title),
+  kinds: forEachKind((kind) => textsIn("pt", "kinds")(`${kind}.title`)),
   stuffy: "abafado",
   motion: "detetado",
   noMotion: "nenhum",

@@ -1,6 +1,10 @@
 // The messages about problems, in the office's language and degrees.
 
+import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
+import type { Catalogues } from "#base/language/catalogues";
+import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
 import type { Problem } from "#base/problems/problem";
 import type { ProblemType } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
@@ -12,43 +16,7 @@ import { harmless } from "../notifier.ts";
 const NAMES_MAX = 6;
 const LINES_MAX = 10;
 
-const ENGLISH = {
-  alert: "Needs attention",
-  solved: "Solved",
-  office: "The office",
-  unknown: "A Pi or device",
-  floor: "on floor",
-  more: (count: number) => `and ${count} more`,
-  removed: "removed from the office",
-  over: "this is over",
-  contact: "back in contact",
-  network: "back on the network",
-  working: "working again",
-  battery: "the battery is fine again",
-  broker: "the MQTT broker can be used again",
-  calendar: "its calendar can be read again",
-  thermostat: "its thermostat is no longer paused",
-};
-
-const PORTUGUESE: typeof ENGLISH = {
-  alert: "Precisa de atenção",
-  solved: "Resolvido",
-  office: "O escritório",
-  unknown: "Um Pi ou aparelho",
-  floor: "no piso",
-  more: (count) => `e mais ${count}`,
-  removed: "já não faz parte do escritório",
-  over: "isto terminou",
-  contact: "de novo em contacto",
-  network: "de novo na rede",
-  working: "voltou a funcionar",
-  battery: "a pilha voltou a estar boa",
-  broker: "o broker MQTT voltou a funcionar",
-  calendar: "o calendário voltou a ser lido",
-  thermostat: "o termóstato já não está em pausa",
-};
-
-type Phrase = Exclude<keyof typeof ENGLISH, "more">;
+type Phrase = keyof Catalogues["alert-messages"];
 
 /** The other types of a device say "working", and all the rest quote their title. */
 const SOLVED = new Map<string, Phrase>([
@@ -72,12 +40,12 @@ export interface EndedProblem extends Pick<Problem, "type" | "text" | "room"> {
 type Line = Pick<EndedProblem, "subject" | "room" | "text">;
 
 export class AlertText {
-  private readonly language: "en" | "pt";
-  private readonly words: typeof ENGLISH;
+  private readonly language: LanguageCode;
+  private readonly t: TFunction<"alert-messages">;
 
   constructor(private readonly context: Pick<IntegrationContext, "config" | "services">) {
     this.language = context.config.office.language ?? "en";
-    this.words = { en: ENGLISH, pt: PORTUGUESE }[this.language];
+    this.t = textsIn(this.language, "alert-messages");
   }
 
   alert(problems: readonly Problem[]): string {
@@ -85,36 +53,36 @@ export class AlertText {
       const text = problemSentence(problem, this.language, (degC) => this.degrees(degC));
       return { ...problem, text };
     });
-    return this.message(this.words.alert, lines);
+    return this.message(this.t("alert"), lines);
   }
 
   solved(problems: readonly EndedProblem[]): string {
     const lines = problems.map((problem) => ({ ...problem, text: this.endOf(problem) }));
-    return this.message(this.words.solved, lines);
+    return this.message(this.t("solved"), lines);
   }
 
   private endOf({ type, subject, text, isRemoved }: EndedProblem): string {
-    const { words, language } = this;
-    if (isRemoved || subject === undefined) return words.removed;
+    const { t, language } = this;
+    if (isRemoved || subject === undefined) return t("removed");
 
     const usual = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
-    if (usual !== undefined) return words[usual];
-    return `${words.over}: "${problemTitle({ type, subject, text }, language)}"`;
+    if (usual !== undefined) return t(usual);
+    return t("over", { title: problemTitle({ type, subject, text }, language) });
   }
 
   private degrees(degC: number): string {
     const unit = this.context.config.office.degrees;
     const value = unit === "F" ? degC * 1.8 + 32 : degC;
-    return `${Number(value.toFixed(1)).toLocaleString(this.language)} °${unit}`;
+    return `${Number(value.toFixed(1)).toLocaleString(LANGUAGE_TAGS[this.language])} °${unit}`;
   }
 
   /** One line for each different text, with the subjects that have it. */
   private message(heading: string, all: readonly Line[]): string {
-    const { words } = this;
+    const { t } = this;
     const rooms = new Map(this.context.services.office.rooms().map((one) => [one.room, one]));
     const named = ({ subject, room }: Line) => {
-      if (subject === undefined) return words.unknown;
-      if (subject.kind === "office") return words.office;
+      if (subject === undefined) return t("unknown");
+      if (subject.kind === "office") return t("office");
       const isNamedAfterRoom = subject.kind === "room" || subject.kind === "calendar";
       if (room === "" || isNamedAfterRoom) return subject.name;
       return `${subject.name} (${rooms.get(room)?.name ?? nameOfRoomKey(room)})`;
@@ -123,9 +91,8 @@ export class AlertText {
     const lines = [...groupBy(all, ({ text }) => text)].map(([text, some]) => {
       const [floor, ...others] = new Set(some.map(({ room }) => rooms.get(room)?.floor));
       const isOneFloor = floor && others.length === 0 && some.length > 1;
-      const where = isOneFloor ? `, ${words.floor} ${floor}` : "";
-      const names = this.shortened([...new Set(some.map(named))], NAMES_MAX);
-      return harmless(`${names.join(", ")}${where}: ${text}`);
+      const names = this.shortened([...new Set(some.map(named))], NAMES_MAX).join(", ");
+      return harmless(t(isOneFloor ? "lineOnFloor" : "line", { names, floor, text }));
     });
     const shown = this.shortened(lines, LINES_MAX);
     return [`${heading}:`, ...shown].join(lines.length > 1 ? "\n" : " ");
@@ -133,6 +100,6 @@ export class AlertText {
 
   private shortened(items: readonly string[], most: number): readonly string[] {
     if (items.length <= most) return items;
-    return [...items.slice(0, most - 1), this.words.more(items.length - most + 1)];
+    return [...items.slice(0, most - 1), this.t("more", { count: items.length - most + 1 })];
   }
 }

@@ -1,5 +1,5 @@
 import { isBooleanKind, KINDS, type Kind, UNITS } from "#base/readings/kind";
-import { ENGLISH_KINDS } from "#base/readings/kinds-english";
+import { kindName } from "#base/readings/kind-name";
 import { VISITOR_TARGETS } from "#base/readings/target-value";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import type { Topics } from "./topics.ts";
@@ -54,7 +54,7 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
 
 function classOf(kind: Kind): KindClass {
   const device_class = DEVICE_CLASSES[kind];
-  const { name } = ENGLISH_KINDS[kind];
+  const name = kindName(kind, "en");
   const named =
     device_class === undefined
       ? { name: name.charAt(0).toUpperCase() + name.slice(1) }

@@ -1,4 +1,5 @@
 import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
 import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
@@ -34,6 +35,12 @@ export interface OutputView extends OutputDocument {
 
 /** The decision that follows from a receipt (`checkReceipt`). */
 type ReceiptCheck = (receipt: ReceiptRecord) => Decision | undefined;
+
+/** All outputs are listed at each change of one, but most of them keep their reason. */
+const EXPLAIN_ONCE = {
+  on: oncePer((reason: Reason) => explainInEnglish(reason, "on")),
+  off: oncePer((reason: Reason) => explainInEnglish(reason, "off")),
+};
 
 export function outputDocument(view: OutputView): OutputDocument {
   const {
@@ -124,7 +131,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       ...(request?.who !== undefined && { who: request.who }),
       // To the minute, so that it is the same each time.
       ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
-      because: now && !found ? UNTRUE : explainInEnglish(reason, now?.decision.state ?? "off"),
+      because: now && !found ? UNTRUE : EXPLAIN_ONCE[now?.decision.state ?? "off"](reason),
       reason,
       ...(limit && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),

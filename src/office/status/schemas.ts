@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { LANGUAGE_CODES } from "#base/language/languages";
 import { described, list, nodeId, time, word } from "#feature/fields";
 import { problemSchema } from "#feature/problem-schema";
 
@@ -42,7 +43,7 @@ export const selfSchema = v.object({
     "The page's address that works as long as one Pi of the office runs; null if there is none.",
   ),
   language: described(
-    v.nullable(word(["en", "pt"])),
+    v.nullable(word(LANGUAGE_CODES)),
     "The office's language; null if each browser decides.",
   ),
   degrees: described(

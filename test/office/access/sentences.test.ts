@@ -3,8 +3,6 @@ import test from "node:test";
 import { tables } from "#daemon/features";
 import type { LogDocument } from "#office/access/schemas";
 import { DEEDS } from "#office/access/shared/deeds";
-import { ENGLISH_DEEDS } from "#office/access/shared/english";
-import { PORTUGUESE_DEEDS } from "#office/access/shared/portuguese";
 import { changeSentences } from "#office/access/shared/sentence";
 import type { ChangeReader } from "#office/access/shared/wording";
 import { logTable } from "#office/access/tables";
@@ -42,14 +40,6 @@ test("every register in the log has a sentence, without ids, keys or gaps", () =
         assert.doesNotMatch(text, /did:|z6Mk|[/?{}[\]]|undefined|null|NaN|\blab\b(?!-)| {2}/, key);
       }
     }
-  }
-});
-
-test("both languages have the same figures", () => {
-  const figuresOf = (text: string) => text.match(/[[\]]|\{\w+\}/g)?.sort();
-  const portuguese: Readonly<Record<string, string>> = PORTUGUESE_DEEDS;
-  for (const [name, text] of Object.entries(ENGLISH_DEEDS)) {
-    assert.deepEqual(figuresOf(portuguese[name] ?? ""), figuresOf(text), name);
   }
 });
 

@@ -143,7 +143,7 @@ function thermostat({ first, second, deleted, value, before }: Told, words: Word
 
 /** "Mon–Fri 08:00-18:00, Sat–Sun closed" */
 function hoursText(hours: unknown, words: Wording): string {
-  const names = words.say("days").split(" ");
+  const names = WEEKDAYS.map((day) => words.say(day));
   const days = WEEKDAYS.map((day) => String(Object(hours)[day]));
   const starts = days.flatMap((one, at) => (one === days[at - 1] ? [] : at));
   const parts = starts.map((start, at) => {
@@ -250,7 +250,7 @@ function changedKeys(old: Fields, now: Fields): string[] {
   return keys.filter((key) => JSON.stringify(old[key]) !== JSON.stringify(now[key]));
 }
 
-/** "90 min", "2 h". Both languages write these alike. */
+/** "90 min", "2 h". */
 function spanText(spanMs: number): string {
   const minutes = Math.round(spanMs / MINUTE_MS);
   return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;

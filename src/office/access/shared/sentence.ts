@@ -41,5 +41,6 @@ function sentenceOf(change: AuthoredChange, words: Wording): string {
   const deed = Object.hasOwn(DEEDS, register) ? DEEDS[register] : undefined;
   const told = { ...change, first, second, now: Object(change.value), old: Object(change.before) };
   const did = words.list([deed?.(told, words) ?? words.say("unknown")].flat());
-  return did && `${words.say(`by-${change.kind}`, { name: change.who ?? undefined })} ${did}.`;
+  const who = words.say(`by-${change.kind}`, { name: change.who ?? undefined });
+  return did && words.say("sentence", { who, did });
 }

@@ -1,14 +1,14 @@
 // The words that the sentence of a change is made of: names, amounts and phrases in one language.
 
+import type { Catalogues } from "#base/language/catalogues";
+import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
 import { isKind, UNITS, unitOf } from "#base/readings/kind";
-import { ENGLISH_KINDS } from "#base/readings/kinds-english";
-import { PORTUGUESE_KINDS } from "#base/readings/kinds-portuguese";
-import { type DeedName, ENGLISH_DEEDS } from "./english.ts";
-import { PORTUGUESE_DEEDS } from "./portuguese.ts";
+import { kindName } from "#base/readings/kind-name";
 
 /** The reader's language and unit, and the names that things have now. */
 export interface ChangeReader {
-  readonly language: "en" | "pt";
+  readonly language: LanguageCode;
   readonly degrees: "C" | "F";
   room(key: string): string;
   /** Undefined if the office has none with this id. */
@@ -22,26 +22,27 @@ export interface ChangeReader {
 
 type Figures = Readonly<Record<string, string | undefined>>;
 
-const LANGUAGES = {
-  en: { deeds: ENGLISH_DEEDS, kinds: ENGLISH_KINDS, point: "." },
-  pt: { deeds: PORTUGUESE_DEEDS, kinds: PORTUGUESE_KINDS, point: "," },
-};
+type DeedName = keyof Catalogues["deeds"];
 
 export class Wording {
   constructor(readonly reader: ChangeReader) {}
 
+  /** Prefers a variant that tells more: "mode_from" to "mode", if the figure `from` is known. */
   say(name: DeedName, figures: Figures = {}): string {
-    const isKnown = (part: string) =>
-      [...part.matchAll(/\{(\w+)\}/g)].every(([, figure = ""]) => figures[figure]);
-    return this.language.deeds[name]
-      .replace(/\[(.*?)\]/g, (_, part: string) => (isKnown(part) ? part : ""))
-      .replace(/\{(\w+)\}/g, (_, figure: string) => figures[figure] ?? "?");
+    const known = Object.keys(figures).filter((figure) => figures[figure]);
+    const variants = figures.from && figures.to ? ["from_to", ...known] : known;
+    const keys = variants.map((variant) => `${name}_${variant}` as DeedName);
+    return textsIn(this.reader.language, "deeds")([...keys, name], {
+      replace: figures,
+      missingInterpolationHandler: () => "?",
+    });
   }
 
   /** "a, b and c" */
   list(parts: readonly string[]): string {
     const first = parts.slice(0, -1).join(", ");
-    return [first, ...parts.slice(-1)].filter(Boolean).join(` ${this.say("and")} `);
+    const last = parts.at(-1) ?? "";
+    return first ? this.say("and", { first, last }) : last;
   }
 
   device(id: string): string {
@@ -55,7 +56,7 @@ export class Wording {
   }
 
   kind(kind: string): string {
-    return isKind(kind) ? this.language.kinds[kind].name : kind;
+    return isKind(kind) ? kindName(kind, this.reader.language) : kind;
   }
 
   /** "21" and "23 °C": the unit stands once, at the end. It leaves out what is no number. */
@@ -75,15 +76,12 @@ export class Wording {
   private withUnit(kind: string, from: unknown, to: unknown): Figures {
     const symbol = isKind(kind) ? UNITS[unitOf(kind)].symbol : "";
     const unit = kind === "temperature" ? `°${this.reader.degrees}` : symbol;
+    const tag = LANGUAGE_TAGS[this.reader.language];
     const text = (value: unknown, ending: string) => {
       if (typeof value !== "number") return undefined;
-      const number = String(Number(value.toFixed(2))).replace(".", this.language.point);
+      const number = (Number(value.toFixed(2)) || 0).toLocaleString(tag, { useGrouping: false });
       return `${number} ${ending}`.trim();
     };
     return { from: text(from, typeof to === "number" ? "" : unit), to: text(to, unit) };
-  }
-
-  private get language() {
-    return LANGUAGES[this.reader.language];
   }
 }

@@ -8,9 +8,8 @@ import {
 } from "../../network/schemas.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
 import { isWithin } from "../intent.ts";
-import type { SentenceName } from "../languages/english.ts";
 import { type AskView, hostAgeMs } from "../view.ts";
-import type { Answering, Lines } from "./phrasing.ts";
+import type { Answering, Lines, SentenceName } from "./phrasing.ts";
 import { type AnswerLine, firstLines, type Phrasing } from "./phrasing.ts";
 import { refusal, whyUnknown } from "./presence.ts";
 

@@ -1,7 +1,6 @@
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
 import type { Of, Side, TimeSpan } from "../intent.ts";
-import type { SentenceName } from "../languages/english.ts";
 import type { AskView } from "../view.ts";
 import { isSo, isUnrated } from "./comfort.ts";
 import {
@@ -13,7 +12,7 @@ import {
   roomsMeasuring,
   withExactHour,
 } from "./history.ts";
-import type { Answering, Lines } from "./phrasing.ts";
+import type { Answering, Lines, SentenceName } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
 import { freshReadings, kindInRoom, readingOf, sorted, unratedLine } from "./readings.ts";
 

@@ -1,13 +1,19 @@
+import type { TFunction } from "i18next";
+import type { Catalogues } from "#base/language/catalogues";
+import { LANGUAGE_TAGS } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
 import { type Kind, UNITS, type Unit, unitOf } from "#base/readings/kind";
+import { kindName } from "#base/readings/kind-name";
 import type { OutputKind } from "#base/readings/output";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { localDate, timeOnDay } from "#base/time/week";
+import { localDate, localTime, timeOnDay, WEEKDAYS } from "#base/time/week";
 import type { Intent, Of, Side, TimeSpan } from "../intent.ts";
-import type { Language } from "../languages/all.ts";
-import type { SentenceName } from "../languages/english.ts";
-import { type Noun, phrasesOf, type TimeUnit } from "../languages/language.ts";
+import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AnswerDocument } from "../schemas.ts";
 import type { AskView } from "../view.ts";
+
+export type SentenceName = keyof Catalogues["answers"]["sentences"];
+type TimeUnit = "second" | "minute" | "hour" | "day";
 
 /** A time is given in the largest unit with a value of at least 2, to keep it precise. */
 const SPANS: readonly (readonly [TimeUnit, Millis])[] = [
@@ -41,6 +47,8 @@ export type Answering<Type extends Intent["type"], Result = Lines> = (
 /** Writes answers in one language, with the names of an office's rooms and the asker's unit. */
 export class Phrasing {
   readonly isFahrenheit: boolean;
+  private readonly t: TFunction<"answers">;
+  private readonly numbers: Intl.NumberFormat;
   private readonly nowMs: Millis;
   private readonly zone: string;
   /** The rooms that people named. */
@@ -52,16 +60,21 @@ export class Phrasing {
     degrees: "C" | "F",
   ) {
     this.isFahrenheit = degrees === "F";
+    this.t = textsIn(language.name, "answers");
+    this.numbers = new Intl.NumberFormat(LANGUAGE_TAGS[language.name], { useGrouping: false });
     this.nowMs = wallMs;
     this.zone = zone;
     this.names = new Map(rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
   }
 
   text(name: SentenceName, slots: Readonly<Record<string, string>> = {}): string {
-    const template = this.language.sentences[name];
-    const text = template.replace(/\{(\w+)\}/g, (_, slot: string) => slots[slot] ?? "");
+    const count = Number(slots.count ?? 0);
+    const options = { replace: slots, count, missingInterpolationHandler: () => "" };
+    const text = this.t(`sentences.${name}`, options);
+    const template = this.t(`sentences.${name}`, { count, skipInterpolation: true });
+
     // Names of Pis and people stay as they are.
-    const isLowerCase = ["{room", "{quality"].some((slot) => template.startsWith(slot));
+    const isLowerCase = ["{{room", "{{quality"].some((slot) => template.startsWith(slot));
     return isLowerCase ? capitalized(text) : text;
   }
 
@@ -82,7 +95,7 @@ export class Phrasing {
 
   kind(kind: Kind): string {
     if (kind === "contact") return this.text("contacts");
-    return kind === "count" ? this.text("headcount") : this.language.kinds[kind].name;
+    return kind === "count" ? this.text("headcount") : kindName(kind, this.language.name);
   }
 
   output(kind: Exclude<OutputKind, "switch">): string {
@@ -96,16 +109,21 @@ export class Phrasing {
 
   /** "21.5 degrees", "3 people", "no motion" */
   value(kind: Kind, value: number | boolean): string {
-    const [one, many] = this.language.values[kind] ?? ["{value}", "{value}"];
-    const quantity = this.quantity(Number(value), unitOf(kind));
-    return (Number(value) === 1 ? one : many).replace("{value}", quantity);
+    const count = Number(value);
+    if (kind === "motion" || kind === "contact") {
+      return this.t(`values.${kind}-${count === 1 ? "yes" : "no"}`);
+    }
+
+    const quantity = this.quantity(count, unitOf(kind));
+    const needsNoun = kind === "humidity" || kind === "co2" || kind === "count";
+    return needsNoun ? this.t(`values.${kind}`, { count, value: quantity }) : quantity;
   }
 
   quantity(value: number, unit: Unit): string {
     const isFahrenheit = this.isFahrenheit && unit === "degC";
     const shown = isFahrenheit ? value * FAHRENHEIT.factor + FAHRENHEIT.offset : value;
     const scale = 10 ** UNITS[unit].decimals;
-    const text = this.counted(Math.round(shown * scale) / scale, this.language.unitNames[unit]);
+    const text = this.counted(Math.round(shown * scale) / scale, unit);
     return isFahrenheit ? this.text("inFahrenheit", { value: text }) : text;
   }
 
@@ -120,9 +138,9 @@ export class Phrasing {
   span(spanMs: Millis): string {
     for (const [name, unitMs] of SPANS) {
       if (spanMs < UNITS_MIN * unitMs) continue;
-      return this.counted(Math.round(spanMs / unitMs), this.language.spanNames[name]);
+      return this.counted(Math.round(spanMs / unitMs), name);
     }
-    return this.counted(Math.round(spanMs / SECOND_MS), this.language.spanNames.second);
+    return this.counted(Math.round(spanMs / SECOND_MS), "second");
   }
 
   ago(ageMs: Millis): string {
@@ -175,17 +193,17 @@ export class Phrasing {
   private joined(words: readonly string[]): string {
     const last = words.at(-1) ?? "";
     if (words.length < 2) return last;
-    return `${words.slice(0, -1).join(", ")} ${this.language.sentences.and} ${last}`;
+    return this.text("and", { first: words.slice(0, -1).join(", "), last });
   }
 
   /** "today", "Monday", "18 Dec" */
   private day(atMs: Millis): string {
     const days = this.midnights(atMs, this.nowMs);
-    const { sentences, weekdays } = this.language;
-    if (days === 0) return sentences.today;
-    if (days === 1) return sentences.yesterday;
-    if (days < WEEK_DAYS) return weekdays[localDate(this.zone, atMs).getUTCDay()] ?? "";
-    return this.date(atMs);
+    if (days === 0) return this.text("today");
+    if (days === 1) return this.text("yesterday");
+
+    const weekday = days < WEEK_DAYS && WEEKDAYS[localTime(this.zone, atMs).weekday];
+    return weekday ? this.t(`days.${weekday}`) : this.date(atMs);
   }
 
   private midnights(fromMs: Millis, toMs: Millis): number {
@@ -194,14 +212,15 @@ export class Phrasing {
 
   private date(atMs: Millis): string {
     const at = localDate(this.zone, atMs);
-    const date = `${at.getUTCDate()} ${this.language.months.split(" ")[at.getUTCMonth()]}`;
+    const date = `${at.getUTCDate()} ${this.t("months").split(" ")[at.getUTCMonth()]}`;
     const year = at.getUTCFullYear();
     return year === localDate(this.zone, this.nowMs).getUTCFullYear() ? date : `${date} ${year}`;
   }
 
-  private counted(count: number, [one, many]: Noun): string {
-    const digits = String(count).replace(".", this.language.decimalPoint);
-    return `${digits} ${Math.abs(count) === 1 ? one : many}`.trim();
+  private counted(count: number, unit: Unit | TimeUnit): string {
+    // Rounding can leave -0, which Intl writes with its sign.
+    const number = this.numbers.format(count + 0);
+    return unit === "1" || unit === "boolean" ? number : this.t(`units.${unit}`, { count, number });
   }
 }
 

@@ -5,10 +5,9 @@ import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
 import type { RoomView } from "../../rooms/views.ts";
 import { isWithin, type Occupied, type Of } from "../intent.ts";
-import type { SentenceName } from "../languages/english.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
-import type { Answering, Lines } from "./phrasing.ts";
+import type { Answering, Lines, SentenceName } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
 import {
   answerReading,

@@ -1,8 +1,6 @@
-import { ENGLISH, type SentenceName } from "./english.ts";
-import type { LanguageFile } from "./language.ts";
+import { ENGLISH } from "./english.ts";
+import type { Language } from "./language.ts";
 import { PORTUGUESE } from "./portuguese.ts";
-
-export type Language = LanguageFile<SentenceName>;
 
 /** If two languages explain a question equally well, the first one is used. */
 export const LANGUAGES: readonly Language[] = [ENGLISH, PORTUGUESE];

@@ -1,11 +1,12 @@
-import type { Kind, KindWords, RoomKind, Unit, UnitWords } from "#base/readings/kind";
+import type { LanguageCode } from "#base/language/languages";
+import type { Kind, RoomKind } from "#base/readings/kind";
 import type { OutputKind, Switched } from "#base/readings/output";
 import type { ThermostatJob } from "../../thermostats/turn.ts";
 import type { Side, Write } from "../intent.ts";
 
-/** One language: all its words for questions and answers. Other files have none. */
-export interface LanguageFile<SentenceName extends string> {
-  readonly name: "en" | "pt";
+/** The grammar that reads questions in one language. Its answers are in `answers.json`. */
+export interface Language {
+  readonly name: LanguageCode;
   readonly vocabulary: Vocabulary;
   readonly commands: CommandWords;
   /**
@@ -13,24 +14,7 @@ export interface LanguageFile<SentenceName extends string> {
    * first is used.
    */
   readonly suggestions: readonly string[];
-  readonly kinds: Readonly<Record<Kind, KindWords>>;
-  readonly decimalPoint: string;
-  readonly unitNames: Readonly<Record<Unit, UnitWords>>;
-  readonly spanNames: Readonly<Record<TimeUnit, Noun>>;
-  /** From Sunday on. */
-  readonly weekdays: readonly string[];
-  /** Short names, with spaces between them. */
-  readonly months: string;
-  /** How to say a value, if its unit is not enough: for 1 or yes, and for other numbers or no. */
-  readonly values: Readonly<Partial<Record<Kind, Noun>>>;
-  /** In sentences, `{name}` is replaced. */
-  readonly sentences: Readonly<Record<SentenceName, string>>;
 }
-
-/** Singular and plural. */
-export type Noun = readonly [one: string, many: string];
-
-export type TimeUnit = "second" | "minute" | "hour" | "day";
 
 /** Phrases with commas between them. Accents, capitals and apostrophes don't matter. */
 type Phrases = string;

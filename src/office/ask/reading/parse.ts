@@ -1,7 +1,7 @@
 import { type Words, wordsOf } from "#base/text/words";
 import type { Intent } from "../intent.ts";
-import { LANGUAGES, type Language } from "../languages/all.ts";
-import { phrasesOf } from "../languages/language.ts";
+import { LANGUAGES } from "../languages/all.ts";
+import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AskView } from "../view.ts";
 import type { ReadingOrder } from "./lexicon.ts";
 import { lexiconOf } from "./lexicon.ts";

@@ -6,8 +6,7 @@ import { wordsOf } from "#base/text/words";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Write, whereOf } from "../intent.ts";
-import type { Language } from "../languages/all.ts";
-import { phrasesOf, type TargetKind } from "../languages/language.ts";
+import { type Language, phrasesOf, type TargetKind } from "../languages/language.ts";
 import type { Lexicon } from "./lexicon.ts";
 import type { Names } from "./names.ts";
 

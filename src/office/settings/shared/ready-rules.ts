@@ -1,30 +1,26 @@
 // The rules that the page offers, as people write them. Each office begins with `stuffy`.
 
-/** The advice of the ready rules, in each language. */
-const ADVICE = {
-  stuffy: { en: "Open a window.", pt: "Abra uma janela." },
-  warm: { en: "Close the blinds.", pt: "Feche os estores." },
-  ac: { en: "You might want to turn the AC on.", pt: "Talvez queira ligar o ar condicionado." },
-  dry: { en: "The air is dry.", pt: "O ar está seco." },
-  humid: { en: "The air is humid.", pt: "O ar está húmido." },
-  window: { en: "Close the window.", pt: "Feche a janela." },
-} as const;
+import { LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
+
+const ADVICE = ["stuffy", "warm", "ac", "dry", "humid", "window"] as const;
+const english = textsIn("en", "advice");
 
 /** The limits are usual advice for offices. The times are guesses. */
 export const READY_RULES = {
-  stuffy: { kind: "co2", above: 1_000, for: "5min", hysteresis: 100, say: ADVICE.stuffy.en },
-  warm: { kind: "temperature", above: 26, for: "15min", hysteresis: 1, say: ADVICE.warm.en },
+  stuffy: { kind: "co2", above: 1_000, for: "5min", hysteresis: 100, say: english("stuffy") },
+  warm: { kind: "temperature", above: 26, for: "15min", hysteresis: 1, say: english("warm") },
   ac: {
     kind: "temperature",
     above: 25,
     for: "5min",
     hysteresis: 1,
     needs: "cooling",
-    say: ADVICE.ac.en,
+    say: english("ac"),
   },
-  dry: { kind: "humidity", below: 30, for: "1h", hysteresis: 3, say: ADVICE.dry.en },
-  humid: { kind: "humidity", above: 65, for: "1h", hysteresis: 3, say: ADVICE.humid.en },
-  window: { window: "open", for: "30min", say: ADVICE.window.en },
+  dry: { kind: "humidity", below: 30, for: "1h", hysteresis: 3, say: english("dry") },
+  humid: { kind: "humidity", above: 65, for: "1h", hysteresis: 3, say: english("humid") },
+  window: { window: "open", for: "30min", say: english("window") },
   light: { while: "occupied", switch: "light" },
   fan: { kind: "co2", above: 900, hysteresis: 200, switch: "ventilation" },
 } as const;
@@ -33,7 +29,11 @@ export const READY_RULES = {
 export const FIRST_RULE_KEY = "advice.stuffy";
 
 /** Translates the advice of a ready rule. Other texts stay as people wrote them. */
-export function adviceIn(language: "en" | "pt" | undefined, text: string): string {
-  const ready = Object.values(ADVICE).find(({ en, pt }) => text === en || text === pt);
-  return (language && ready?.[language]) ?? text;
+export function adviceIn(language: LanguageCode | undefined, text: string): string {
+  if (language === undefined) return text;
+
+  const ready = ADVICE.find((name) =>
+    LANGUAGE_CODES.some((code) => textsIn(code, "advice")(name) === text),
+  );
+  return ready === undefined ? text : textsIn(language, "advice")(ready);
 }
