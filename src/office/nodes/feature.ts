@@ -6,8 +6,6 @@
 // When a Pi dies, its entries stay. Its neighbours drop their links to it, and two seconds later
 // all Pis list it as lost (`contact.ts`).
 
-import type { NodeId } from "#base/id";
-import type { Millis } from "#base/time/time";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
@@ -22,13 +20,14 @@ import { nodeViews } from "./nodes.ts";
 import { OfficeTime } from "./office-clock.ts";
 import { nodeOperations } from "./operations.ts";
 import { piProblems } from "./problems.ts";
+import { isRestarting, restartTable, updaterTable } from "./restarts.ts";
 import * as schemas from "./schemas.ts";
 import { SelfPublisher } from "./self-publisher.ts";
 import { NODE_TABLES, piTable } from "./tables.ts";
 
 export const nodesFeature: Feature<Nodes> = {
   tag: "Pis",
-  tables: NODE_TABLES,
+  tables: [...NODE_TABLES, restartTable, updaterTable],
   schemas,
   operations: nodeOperations,
   live: [
@@ -49,8 +48,7 @@ export const nodesFeature: Feature<Nodes> = {
     }),
   ],
   checkChanges: (changes, { naming }) => naming.checkChanges(changes),
-  problems: (nodes, context) =>
-    piProblems(context, nodes.list(), nodes.publisher.faultsFound, nodes.inRollout),
+  problems: (nodes, context) => piProblems(context, nodes.list(), nodes.publisher.faultsFound),
   create: (context) => new Nodes(context),
 };
 
@@ -59,10 +57,6 @@ export class Nodes {
   readonly status: MeshStatus;
   readonly naming: Naming;
   readonly publisher: FaultPublisher;
-  /** Set by the feature `updates`: whether a Pi that stopped `awayMs` ago is expected back. */
-  isRestarting: (id: NodeId, awayMs: Millis) => boolean = () => false;
-  /** Set by the feature `updates`: the Pis whose update is under way. */
-  inRollout: () => ReadonlySet<NodeId> = () => new Set();
   /** Cached until an entry changes it. */
   private order: Arrivals | undefined;
 
@@ -86,7 +80,7 @@ export class Nodes {
   list(): readonly NodeView[] {
     const { replica, self, clock } = this.context;
     return nodeViews(replica, self, clock.monotonicMs(), this.arrivals()).map((pi) =>
-      pi.state === "stopped" && this.isRestarting(pi.id, pi.ageMs)
+      pi.state === "stopped" && isRestarting(replica, pi.id, pi.ageMs)
         ? { ...pi, isRestarting: true }
         : pi,
     );

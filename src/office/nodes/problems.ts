@@ -6,7 +6,6 @@ import { type Fault, fault } from "#base/problems/fault";
 import { faultOfRecord } from "#base/problems/fault-record";
 import { type Problem, problemId, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
-import { compareVersions } from "#base/text/version";
 import type { FeatureContext } from "#feature/feature";
 import { recoveryKeyTable } from "#feature/writers";
 import { ONLY } from "#mesh/tables/keys";
@@ -21,28 +20,17 @@ export function piProblems(
   context: ProblemContext,
   pis: readonly NodeView[],
   ownFaults: readonly Fault[],
-  inRollout: () => ReadonlySet<NodeId>,
 ): readonly Problem[] {
   const { replica, self, clock } = context;
-  const living = pis.filter(({ state }) => state === "alive");
-  const newest =
-    living
-      .map(({ version }) => version)
-      .sort(compareVersions)
-      .at(-1) ?? "";
-  const older = living.filter(({ version }) => compareVersions(version, newest) < 0);
-  const updating = older.length > 0 ? inRollout() : undefined;
   const isolation = cutOff(replica, self, clock.monotonicMs());
 
   const faultsOf = (pi: NodeView): readonly Fault[] => {
     const offline = offlineFault(pi);
     if (offline !== undefined) return [offline];
 
-    const { id, version } = pi;
+    const { id } = pi;
     const faults = [...(id === self ? ownFaults : publishedFaults(context, id))];
     if (id === self && isolation) faults.push(fault("pi-cut-off", isolation));
-    const isOutdated = older.includes(pi) && !updating?.has(id);
-    if (isOutdated) faults.push(fault("pi-outdated", { version, newest }));
     return faults;
   };
 

@@ -9,9 +9,8 @@
 import { meets } from "#feature/caller";
 import type { Feature } from "#feature/feature";
 import { operation } from "#feature/operation";
-import { nodesFeature } from "../nodes/feature.ts";
 import * as schemas from "./schemas.ts";
-import { cancelTable, restartTable, skipTable, updaterTable, updateTable } from "./tables.ts";
+import { cancelTable, skipTable, updateTable } from "./tables.ts";
 import { Updates } from "./updates.ts";
 import { updateProblems, updatesDocument, withoutLogs } from "./views.ts";
 
@@ -23,7 +22,7 @@ interface RunningUpdates {
 
 export const updatesFeature: Feature<RunningUpdates> = {
   tag: "Pis",
-  tables: [updateTable, cancelTable, skipTable, restartTable, updaterTable],
+  tables: [updateTable, cancelTable, skipTable],
   schemas,
   operations: [
     operation({
@@ -39,14 +38,6 @@ export const updatesFeature: Feature<RunningUpdates> = {
   problems: ({ updates }) => updateProblems(updates),
   create(context) {
     const updates = context.run(new Updates(context));
-    const nodes = context.use(nodesFeature);
-    nodes.isRestarting = (id, awayMs) => updates.isRestarting(id, awayMs);
-    nodes.inRollout = () => {
-      const places = [...updates.rollout().places];
-      return new Set(
-        places.flatMap(([id, { wave, state }]) => (wave && state !== "current" ? id : [])),
-      );
-    };
     return { updates, document: () => updatesDocument(updates) };
   },
 };

@@ -3,13 +3,13 @@
 import * as v from "valibot";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localTime, type Week, workingPeriod } from "#base/time/week";
-import { AUTOMATIC, type UpdateTarget } from "./rollout.ts";
 import {
   LOG_LINE_BYTES_MAX,
   LOG_LINES_MAX,
   type UpdateAttempt,
   type UpdaterReport,
-} from "./tables.ts";
+} from "../nodes/restarts.ts";
+import { AUTOMATIC, type UpdateTarget } from "./rollout.ts";
 import { type UpdaterStatus, updaterStatusSchema } from "./updater-status.ts";
 
 /** The office takes a release by itself when it is this old. Others find its faults first. */

@@ -3,13 +3,12 @@
 
 import type { NodeId } from "#base/id";
 import { compareVersions } from "#base/text/version";
-import { MINUTE_MS, type Millis } from "#base/time/time";
+import type { Millis } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import type { UpdaterReport } from "../nodes/restarts.ts";
+import { RESTART_MS_MAX } from "../nodes/restarts.ts";
 import type { PiUpdateState } from "./schemas.ts";
-import type { UpdaterReport } from "./tables.ts";
 
-/** A Pi may be away this long for an update or a restart. A guess. */
-export const RESTART_MS_MAX = 5 * MINUTE_MS;
 /** The round of a version that the office takes by itself. */
 export const AUTOMATIC = "";
 

@@ -5,6 +5,7 @@ import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext, UpdaterFiles } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
 import { contactWith } from "../nodes/contact.ts";
+import { restartTable, type UpdaterReport, updaterTable } from "../nodes/restarts.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
@@ -13,19 +14,11 @@ import {
   AUTOMATIC,
   isBusy,
   planRollout,
-  RESTART_MS_MAX,
   type Rollout,
   type RolloutPi,
   targetOf,
 } from "./rollout.ts";
-import {
-  cancelTable,
-  restartTable,
-  skipTable,
-  type UpdaterReport,
-  updaterTable,
-  updateTable,
-} from "./tables.ts";
+import { cancelTable, skipTable, updateTable } from "./tables.ts";
 import type { UpdaterStatus } from "./updater-status.ts";
 
 const LOOK_MS = 5 * SECOND_MS;
@@ -73,18 +66,6 @@ export class Updates implements Service {
 
   reportOf(id: NodeId): UpdaterReport | undefined {
     return updaterTable.get(this.context.replica, id, ONLY);
-  }
-
-  /** Whether the process that a Pi last spoke with has an order to restart the machine. */
-  hasRestartOrder(id: NodeId): boolean {
-    const order = restartTable.get(this.context.replica, id);
-    return order !== undefined && order.boot === this.reportOf(id)?.boot;
-  }
-
-  /** Whether a Pi that has been stopped for `awayMs` is expected back. */
-  isRestarting(id: NodeId, awayMs: Millis): boolean {
-    if (awayMs > RESTART_MS_MAX) return false;
-    return this.reportOf(id)?.attempt?.step === "installing" || this.hasRestartOrder(id);
   }
 
   isAutomatic(): boolean {

@@ -8,10 +8,11 @@ import { ONLY } from "#mesh/tables/keys";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { NodeView } from "../nodes/nodes.ts";
 import { problemAt } from "../nodes/problems.ts";
+import { hasRestartOrder, type UpdaterReport } from "../nodes/restarts.ts";
 import { ripeWallMs } from "./own-updater.ts";
-import { AUTOMATIC, type RolloutPlace, type UpdateTarget } from "./rollout.ts";
+import { AUTOMATIC, type Rollout, type RolloutPlace, type UpdateTarget } from "./rollout.ts";
 import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
-import { type UpdaterReport, updateTable } from "./tables.ts";
+import { updateTable } from "./tables.ts";
 import type { Updates } from "./updates.ts";
 
 /** Everything, also the lines of the logs. */
@@ -48,9 +49,24 @@ export function withoutLogs(document: UpdatesDocument): UpdatesDocument {
 export function updateProblems(updates: Updates): readonly Problem[] {
   const { places } = updates.rollout();
   const pis = updates.context.use(nodesFeature).list();
-  return pis.flatMap((pi) =>
+  const ofUpdaters = pis.flatMap((pi) =>
     faultsOf(pi, places.get(pi.id), updates.reportOf(pi.id)).map((one) => problemAt(pi, one)),
   );
+  return [...outdatedProblems(pis, places), ...ofUpdaters];
+}
+
+/** The Pis that are older than another one, unless their update is under way. */
+function outdatedProblems(pis: readonly NodeView[], places: Rollout["places"]): readonly Problem[] {
+  const living = pis.filter(({ state }) => state === "alive");
+  const versions = living.map(({ version }) => version);
+  const newest = versions.sort(compareVersions).at(-1) ?? "";
+
+  return living.flatMap((pi) => {
+    const { wave, state } = places.get(pi.id) ?? {};
+    const isUpdating = wave && state !== "current";
+    if (isUpdating || compareVersions(pi.version, newest) >= 0) return [];
+    return problemAt(pi, fault("pi-outdated", { version: pi.version, newest }));
+  });
 }
 
 function faultsOf(pi: NodeView, place?: RolloutPlace, report?: UpdaterReport): readonly Fault[] {
@@ -86,7 +102,7 @@ function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpd
     failure:
       attempt && reason && !isOver ? { version: attempt.version, reason, log: attempt.log } : null,
     needs_restart: needsRestart === 1,
-    is_restarting: updates.hasRestartOrder(id),
+    is_restarting: hasRestartOrder(updates.context.replica, id),
     boot: boot ?? null,
   };
 }

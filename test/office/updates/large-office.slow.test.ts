@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { UpdaterReport } from "#office/nodes/restarts";
 import { OwnUpdater } from "#office/updates/own-updater";
 import { planRollout, type RolloutPi } from "#office/updates/rollout";
-import type { UpdaterReport } from "#office/updates/tables";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 
 const OLD = "0.3.0";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { dayPartOf, WEEKDAYS } from "#base/time/week";
+import { type UpdaterReport, updaterTable } from "#office/nodes/restarts";
 import { isWorkingMorning, OwnUpdater } from "#office/updates/own-updater";
-import { type UpdaterReport, updaterTable } from "#office/updates/tables";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 
 /** The steps that a Pi reports if the updater shows its result before it ends the trial. */

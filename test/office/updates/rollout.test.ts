@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { NodeId } from "#base/id";
-import {
-  AUTOMATIC,
-  planRollout,
-  RESTART_MS_MAX,
-  type RolloutPi,
-  targetOf,
-} from "#office/updates/rollout";
-import type { UpdateAttempt, UpdaterReport } from "#office/updates/tables";
+import type { UpdateAttempt, UpdaterReport } from "#office/nodes/restarts";
+import { RESTART_MS_MAX } from "#office/nodes/restarts";
+import { AUTOMATIC, planRollout, type RolloutPi, targetOf } from "#office/updates/rollout";
 
 const SIGNED = { version: "2", round: "a" };
 const BY_ITSELF = { version: "2", round: AUTOMATIC };

@@ -3,6 +3,7 @@ import test, { type TestContext } from "node:test";
 import type { Problem } from "#base/problems/problem";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { ONLY } from "#mesh/tables/keys";
+import { updaterTable } from "#office/nodes/restarts";
 import {
   automaticChange,
   cancelChanges,
@@ -12,7 +13,6 @@ import {
 } from "#office/updates/changes";
 import { updatesFeature } from "#office/updates/feature";
 import type { UpdatesDocument } from "#office/updates/schemas";
-import { updaterTable } from "#office/updates/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 

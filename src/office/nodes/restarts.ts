@@ -1,0 +1,84 @@
+// The rows that tell a planned restart of a Pi from a failure. The feature `updates` acts on them.
+
+import * as v from "valibot";
+import { many, mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
+import { VERSION_PATTERN } from "#base/text/version";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
+
+/** A Pi may be away this long for an update or a restart. A guess. */
+export const RESTART_MS_MAX = 5 * MINUTE_MS;
+export const LOG_LINES_MAX = 8;
+export const LOG_LINE_BYTES_MAX = 200;
+const BOOT_LENGTH_MAX = 64;
+
+/** The order to restart a machine. It names one start of the service, so no later one obeys it. */
+export const restartTable = register({
+  name: "restart",
+  key: nodeKey,
+  schema: v.object({ boot: v.pipe(v.string(), v.maxLength(BOOT_LENGTH_MAX)) }),
+  writers: administrators,
+  example: { key: EXAMPLE_KEY, value: { boot: "5f3a" } },
+});
+
+const versionField = (id: number) =>
+  mapped(
+    text(id, 64),
+    (given: string) => given,
+    (stored) => (VERSION_PATTERN.test(stored) ? stored : undefined),
+  );
+
+const attemptRecord = record({
+  version: versionField(1),
+  round: text(2, 32),
+  step: oneOf(3, ["installing", "updated", "not-installed", "went-back"] as const),
+  /** One of `UPDATE_REASONS`, or "no_answer" if the updater did not take the order. */
+  reason: optional(text(4, 32)),
+  log: many(text(5, LOG_LINE_BYTES_MAX), LOG_LINES_MAX),
+  /** The Pi has waited long enough after "not-installed", and takes a turn again. */
+  isDueAgain: optional(uint(6, 1)),
+});
+export type UpdateAttempt = Parameters<typeof attemptRecord.encode>[0];
+
+const updaterRecord = record({
+  boot: text(1, BOOT_LENGTH_MAX),
+  hasSource: uint(2, 1),
+  needsRestart: uint(3, 1),
+  /** The newest release in its source. */
+  newest: optional(versionField(4)),
+  /** That release is old enough for the office to take it by itself. */
+  isRipe: uint(5, 1),
+  attempt: optional(nested(6, attemptRecord)),
+  /** The number of the updater's last result that `attempt` took in. */
+  resultNumber: optional(uint(7)),
+  /** It should update by itself, but its source has failed several times in a row. */
+  isSourceLost: optional(uint(8, 1)),
+});
+export type UpdaterReport = Parameters<typeof updaterRecord.encode>[0];
+
+/** A Pi's updater and its last attempt. The former version reads this row after a rollback. */
+export const updaterTable = ownTable({
+  name: "updater",
+  key: singleKey,
+  record: updaterRecord,
+  durability: "durable",
+});
+
+/** Whether the process that a Pi last spoke with has an order to restart the machine. */
+export function hasRestartOrder(replica: Replica, id: NodeId): boolean {
+  const order = restartTable.get(replica, id);
+  return order !== undefined && order.boot === updaterTable.get(replica, id, ONLY)?.boot;
+}
+
+/** Whether a Pi that has been stopped for `awayMs` is expected back. */
+export function isRestarting(replica: Replica, id: NodeId, awayMs: Millis): boolean {
+  if (awayMs > RESTART_MS_MAX) return false;
+
+  const isInstalling = updaterTable.get(replica, id, ONLY)?.attempt?.step === "installing";
+  return isInstalling || hasRestartOrder(replica, id);
+}
