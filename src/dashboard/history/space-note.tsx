@@ -1,4 +1,4 @@
-import type { HistorySpaceDocument } from "#office/status/schemas";
+import type { HistorySpaceDocument } from "#office/history/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useLocale } from "../texts/locale.ts";
 

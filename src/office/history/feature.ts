@@ -6,7 +6,6 @@
 // When a Pi dies, the others still have its readings. When it is back, it fetches what it missed.
 
 import type { Feature } from "#feature/feature";
-import { statusFeature } from "../status/feature.ts";
 import { HISTORY_BYTES_MAX, History } from "./history.ts";
 import { historyOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
@@ -22,7 +21,6 @@ export const historyFeature: Feature<History> = {
     const path = `${context.config.dataDir}/history.db`;
     const file = new SqliteHistory({ path, log: context.log, bytesMax: HISTORY_BYTES_MAX });
     const history = new History(context, file);
-    context.use(statusFeature).historySpace = () => history.space();
     // It must hear the first entry that arrives, and save after the last.
     return context.run(history, "before the mesh");
   },

@@ -19,13 +19,17 @@ import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
-import { historySpaceSchema } from "../status/schemas.ts";
 import { allRoomsCsv, allRoomsJson } from "./all-rooms.ts";
 import type { HistoryQuery } from "./charts.ts";
 import { axisDocument, csvFile, pointDocument } from "./documents.ts";
 import type { History, HistoryView } from "./history.ts";
 import type { HistoryDocument } from "./schemas.ts";
-import { historySchema, officeHistorySchema, segmentSchema } from "./schemas.ts";
+import {
+  historySchema,
+  historySpaceSchema,
+  officeHistorySchema,
+  segmentSchema,
+} from "./schemas.ts";
 
 /** How far back a chart goes by default. */
 const SPAN_MS = DAY_MS;

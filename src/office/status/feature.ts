@@ -10,6 +10,7 @@ import type { Feature, FeatureContext } from "#feature/feature";
 import { instant, seconds } from "#feature/fields";
 import { liveList } from "#feature/live-list";
 import { encodedJson, operation } from "#feature/operation";
+import { historyFeature } from "../history/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { problemAt } from "../nodes/problems.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -59,8 +60,6 @@ export const statusFeature: Feature<NodeInfo> = {
 
 /** Describes this node: name, room, version, uptime and addresses. */
 export class NodeInfo {
-  /** Set by the feature `history`. */
-  historySpace: (() => schemas.HistorySpaceDocument) | undefined;
   private readonly startedWallMs: Millis;
   private readonly startedMs: Millis;
 
@@ -79,7 +78,7 @@ export class NodeInfo {
     const stopping = publisher.faultsFound.filter(({ type }) => rulesOf(type).stopsPi);
     const problems = stopping.map((found) => problemAt(pi, found));
     const status = problems.length === 0 ? "ok" : "degraded";
-    return { status, problems, history: this.historySpace?.() };
+    return { status, problems, history: use(historyFeature).space() };
   }
 
   view(): schemas.SelfDocument {

@@ -2,21 +2,7 @@ import * as v from "valibot";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { described, list, nodeId, time, word } from "#feature/fields";
 import { problemSchema } from "#feature/problem-schema";
-
-/** The history on the card of the Pi that answers. */
-export const historySpaceSchema = v.object({
-  since: described(v.nullable(time), "The start of the oldest readings; null if there are none."),
-  minutes_since: described(v.nullable(time), "Before this time, it has only the means of hours."),
-  used_bytes: v.number(),
-  max_bytes: described(v.number(), "512 MiB, or less if the card is nearly full."),
-  outlook: described(
-    word(["unknown", "enough", "filling", "full"]),
-    "unknown: no whole day was measured yet. enough: all that the settings keep will fit. " +
-      "filling: see `days_left`. full: old readings are deleted early.",
-  ),
-  days_left: described(v.nullable(v.number()), "An estimate, while the outlook is `filling`."),
-});
-export type HistorySpaceDocument = v.InferOutput<typeof historySpaceSchema>;
+import { historySpaceSchema } from "../history/schemas.ts";
 
 export const healthSchema = v.object({
   status: word(["ok", "degraded"]),

@@ -8,8 +8,8 @@ import {
   SECOND_MS,
 } from "#base/time/time";
 import { instant } from "#feature/fields";
-import type { HistorySpaceDocument } from "../../status/schemas.ts";
 import type { OriginClocks } from "../origin-clocks.ts";
+import type { HistorySpaceDocument } from "../schemas.ts";
 import type { Steps } from "../slices.ts";
 import type { HistoryFile, SegmentId, SegmentRow, TierSpan } from "./file-port.ts";
 import { daysUntil, type Growth, growthOf } from "./growth.ts";
