@@ -30,7 +30,7 @@ const ENTRIES = [
 /** The modules that describe the program: its configuration, its API and its commands. */
 const DESCRIBING = [
   "src/config/json-schema.ts",
-  "src/daemon/describe-api.ts",
+  "src/describe-api.ts",
   "src/cli/program.ts",
   "src/cli/commands/machine/completion.ts",
 ];
@@ -78,7 +78,7 @@ async function compile() {
 
   const built = (path) => import(pathToFileURL(join(root, "dist/build/src", path)).href);
   (await built("config/json-schema.js")).writeJsonSchema(SCHEMA);
-  (await built("daemon/describe-api.js")).writeOpenApi(OPENAPI);
+  (await built("describe-api.js")).writeOpenApi(OPENAPI);
 }
 
 async function bundle() {

@@ -96,14 +96,15 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;
   const { DemoChannel } = await import("#demo/demo-channel");
   const { runService } = await import("#daemon/service/run-service");
-  const demo = DemoChannel.open();
+  const channel = DemoChannel.open();
+  const demo = channel && (await import("#demo/pi-options")).piOptions(channel, config, clock);
   // SIGHUP means that the terminal was closed, or, for a service without one, to reload.
   const canReload = demo === undefined && !hasTerminal();
-  return runService(config, run, {
+  return runService(demo?.config ?? config, run, {
+    ...demo?.ports,
     clock,
     version,
     signal: interrupt.signal,
-    demo,
     stdout: (text) => stdout(hints.local(text)),
     env: process.env,
     logOf: ({ logLevel, logFormat }) => createLog(logLevel, logFormat),

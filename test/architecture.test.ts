@@ -24,7 +24,6 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   doctor: ["feature", "mesh", "firmware-bridge", "config"],
   demo: ["feature", "mesh", "firmware-bridge", "config", "office", "trust", "api", "daemon"],
   daemon: [
-    "demo",
     "feature",
     "mesh",
     "firmware-bridge",

@@ -1,5 +1,3 @@
-import type { DemoContext } from "#demo/feature";
-import { demoFeature } from "#demo/feature";
 import { doctorFeature } from "#doctor/feature";
 import type { Feature } from "#feature/feature";
 import { WRITER_TABLES } from "#feature/writers";
@@ -30,7 +28,7 @@ import type { BackupContext } from "./backup/feature.ts";
 import { backupFeature } from "./backup/feature.ts";
 import { addressFeature } from "./office-address.ts";
 
-type NodeForFeatures = TrustContext & BackupContext & DemoContext;
+type NodeForFeatures = TrustContext & BackupContext;
 
 /**
  * All features, in the order in which they are created and started. Each may use those above it.
@@ -59,7 +57,6 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   integrationsFeature,
   backupFeature,
   doctorFeature,
-  demoFeature,
 ];
 
 /** All kinds of replicated data. */

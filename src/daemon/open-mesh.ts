@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { type Address, splitListen } from "#base/id";
+import { type Address, type NodeId, splitListen } from "#base/id";
 import type { Log } from "#base/log";
 import { machineAddresses, reachableAt } from "#base/network/listen";
 import { SeededRandom } from "#base/random";
@@ -7,11 +7,7 @@ import { err } from "#base/result";
 import type { Clock } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import type { Config } from "#config/config";
-import type { DemoChannel } from "#demo/demo-channel";
-import { DemoNetworks } from "#demo/network";
-import { demoRadio } from "#demo/radio";
-import { demoParameters } from "#demo/small-views";
-import { createHardware, type Hardware } from "#firmware-bridge/buses/hardware";
+import type { Hardware } from "#firmware-bridge/buses/hardware";
 import { assembleNode } from "#mesh/assemble";
 import { DiscoverySources } from "#mesh/discovery/sources";
 import type { LinkTransport } from "#mesh/links/port";
@@ -20,7 +16,7 @@ import type { NodeContext } from "#mesh/node-context";
 import type { Persistence } from "#mesh/persistence";
 import { createFrameCodec, WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import type { Overlay } from "#mesh/protocol/overlay/overlay";
-import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
+import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import type { WireOverrides } from "#mesh/wire-overrides";
 import { joinResponder } from "#trust/joining/join-messages";
@@ -36,11 +32,13 @@ const SEED_BYTES = 6;
 export interface MeshPorts {
   readonly clock: Clock;
   readonly log: Log;
-  /** Only for a node of the demo. */
-  readonly demo?: DemoChannel | undefined;
+  /** Default: the overlay's usual settings. */
+  readonly parameters?: OverlayParameters;
+  /** Simulates a cut network: no link is made with these peers. */
+  readonly isCutOff?: (peer: NodeId) => boolean;
   /** Only in tests: makes the node speak another version of the protocol. */
   readonly wire?: WireOverrides | undefined;
-  /** Only in tests: replaces this machine's buses and radio. */
+  /** Replaces this machine's buses and radio. */
   readonly hardware?: Hardware;
 }
 
@@ -54,14 +52,13 @@ export interface OpenedMesh {
   readonly persistence: Persistence;
   readonly members: Members;
   readonly addresses: () => readonly Address[];
-  readonly demo: DemoChannel | undefined;
   readonly hardware?: Hardware;
 }
 
 /** Loads the replica from the data folder and creates what connects it to other nodes. */
 export function openMesh(given: Config, data: NodeData, ports: MeshPorts): OpenedMesh {
   const config = { ...given, mesh: { ...given.mesh, listen: listenAddress(given.mesh.listen) } };
-  const { clock, log, wire, demo } = ports;
+  const { clock, log, wire, isCutOff, parameters = DEFAULT_PARAMETERS } = ports;
   const timers = systemTimers;
   const random = new SeededRandom(randomBytes(SEED_BYTES).readUIntBE(0, SEED_BYTES));
   const trust = openTrust(data.identity, data.membership);
@@ -84,9 +81,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
       self,
       hello,
       checkHello: (peer, bytes) =>
-        demo?.away.includes(peer)
-          ? err("unreachable")
-          : judgeHello(trust.mesh, peer, bytes, version),
+        isCutOff?.(peer) ? err("unreachable") : judgeHello(trust.mesh, peer, bytes, version),
     },
     keyPem: data.identity.privateKeyPem,
     certificatePem: data.certificatePem,
@@ -117,7 +112,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     identity: trust.identity,
     trust: trust.trust,
     rules: keyRules,
-    parameters: demo ? demoParameters(demo.network.piCount) : DEFAULT_PARAMETERS,
+    parameters,
     addresses,
     entryCodec: wire?.entries(entryCodec) ?? entryCodec,
     frameCodec: wire?.frames(frameCodec) ?? frameCodec,
@@ -133,7 +128,6 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   const { node: mesh, replica, overlay, counters, persistence } = assembled;
   wire?.begin(mesh, replica);
   const context = { self, mesh, replica, clock, timers, random, log, counters };
-  demo?.listen(transport);
   const members: Members = new Members(context, trust);
   return {
     context,
@@ -144,15 +138,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     persistence,
     members,
     addresses,
-    demo,
     ...(ports.hardware && { hardware: ports.hardware }),
-    ...(demo && {
-      hardware: {
-        ...createHardware(timers),
-        bluetooth: demoRadio(config.node.room, demo.network),
-        networks: new DemoNetworks(demo.network, () => clock.wallMs()),
-      },
-    }),
   };
 }
 

@@ -9,8 +9,7 @@ import type { Millis } from "#base/time/time";
 import type { Config } from "#config/config";
 import { certificateFaults } from "#config/https-certificate";
 import type { OfficeSettings } from "#config/office-schema";
-import { rememberPhones } from "#demo/network";
-import type { FeatureContext, UpdaterFiles } from "#feature/feature";
+import type { Feature, FeatureContext, UpdaterFiles } from "#feature/feature";
 import { createFeatures } from "#feature/feature";
 import { ownerTable } from "#feature/writers";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
@@ -62,6 +61,11 @@ export interface RunPorts extends EnterPorts, MeshPorts {
   readonly updater?: UpdaterFiles | undefined;
   /** The port of `http://`, if this process may try to use it. */
   readonly shortPort?: number | undefined;
+  readonly simulation?: FeatureContext["simulation"];
+  /** These run after the usual features. They can have no tables. */
+  readonly moreFeatures?: readonly Feature[];
+  /** Runs when the mesh has started, before the features start. */
+  writeFirstRows?(context: FeatureContext): void;
   /** More health checks, such as that of the configuration file. */
   faults?(): readonly Fault[];
 }
@@ -124,13 +128,15 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   const { trust } = opened;
   const { mesh } = opened.context;
   const mqtt = (): OfficeSettings["mqtt"] => context.use(settingsFeature).now.mqtt;
-  const { context, before, after } = await createFeatures(FEATURES, {
+  const features: typeof FEATURES = [...FEATURES, ...(ports.moreFeatures ?? [])];
+  const { context, before, after } = await createFeatures(features, {
     ...opened,
     ...opened.context,
     config,
     data,
     version: ports.version,
     updater: ports.updater,
+    simulation: ports.simulation,
     meshId: trust.mesh.id,
     recoveryKey: recoveryKeyFile(config.dataDir, trust.mesh.id),
     boot: trust.identity.boot,
@@ -169,7 +175,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     // it joins the mesh and writes to the disk.
     api,
     { start: () => mesh.start() },
-    { start: () => opened.demo && rememberPhones(context, opened.demo.network) },
+    { start: () => ports.writeFirstRows?.(context) },
     ...after,
   ];
   const networks = () => context.use(settingsFeature).now.access.networks;

@@ -4,27 +4,15 @@
 // network, and hears simulated Bluetooth sensors instead of real devices.
 
 import * as v from "valibot";
-import { DAY_MS } from "#base/time/time";
-import type { Feature, FeatureContext } from "#feature/feature";
+import type { Feature } from "#feature/feature";
 import { textParameter } from "#feature/fields";
 import { liveList } from "#feature/live-list";
 import type { Operation } from "#feature/operation";
 import { operation } from "#feature/operation";
-import { devicesFeature } from "#office/devices/feature";
-import { networkFeature } from "#office/network/feature";
-import { peopleFeature } from "#office/people/feature";
 import { targetBody } from "#office/rooms/schemas";
 import type { DemoChannel } from "./demo-channel.ts";
-import { HEATER, VISITOR } from "./network.ts";
 import * as schemas from "./schemas.ts";
 
-export interface DemoContext extends FeatureContext {
-  /** Only on a node of the demo. */
-  readonly demo: DemoChannel | undefined;
-}
-
-/** How long a Pi of the demo keeps the means of minutes. */
-const MINUTES_MS = 70 * DAY_MS;
 const STATE = { 200: "The state." };
 
 const operations: readonly Operation<DemoChannel>[] = [
@@ -72,32 +60,24 @@ const operations: readonly Operation<DemoChannel>[] = [
   }),
 ];
 
-export const demoFeature: Feature<DemoChannel, DemoContext> = {
-  tag: "Demo",
-  schemas,
-  operations,
-  live: [
-    liveList({
-      name: "recordings",
-      schema: schemas.recordingSchema,
-      read: ({ network }: DemoChannel) => (network.recording ? [network.recording] : []),
-      isOptional: true,
-      keyOf: ({ file }) => file,
-    }),
-  ],
-  create(context) {
-    // The browser runs on the same machine as the Pis, so its own address says nothing.
-    const people = context.use(peopleFeature);
-    const { demo } = context;
-    if (demo === undefined) return undefined;
-    people.ownMachine = () => people.caller(VISITOR.ip);
-    // The Pi would forget the phones that left on Friday before it knows their owners.
-    context.use(networkFeature).search.keepMsMin = 7 * DAY_MS;
-    const devices = context.use(devicesFeature);
-    devices.search.skipsBuses = true;
-    devices.simulatedOutputs.add(HEATER.id);
-    // The Pi would delete last month's minutes before the office's settings could arrive.
-    Object.assign(context.config.history, { minutesMs: MINUTES_MS });
-    return demo;
-  },
-};
+/** Without a channel, the feature only describes its part of the API. */
+export function demoFeature(demo?: DemoChannel): Feature<DemoChannel> {
+  return {
+    tag: "Demo",
+    schemas,
+    operations,
+    live: [
+      liveList({
+        name: "recordings",
+        schema: schemas.recordingSchema,
+        read: ({ network }: DemoChannel) => (network.recording ? [network.recording] : []),
+        isOptional: true,
+        keyOf: ({ file }) => file,
+      }),
+    ],
+    create({ transport }) {
+      demo?.listen(transport);
+      return demo;
+    },
+  };
+}

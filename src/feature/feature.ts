@@ -5,6 +5,7 @@ import type { Fault } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import type { SeededRandom } from "#base/random";
 import type { Metric, MetricScope, Service, Urgency } from "#base/service";
+import type { Millis } from "#base/time/time";
 import type { Config } from "#config/config";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import type { DiscoverySources } from "#mesh/discovery/sources";
@@ -68,6 +69,16 @@ export interface UpdaterFiles {
   order(line: string): void;
 }
 
+/** How a Pi differs in a simulated office. Such a Pi also searches no buses for real sensors. */
+interface SimulatedOffice {
+  /** The address of the host that programs on this machine stand for. */
+  readonly machineIp: string;
+  /** Hosts are kept at least this long, whatever the settings say. */
+  readonly keepHostsMsMin: Millis;
+  /** The ids of outputs whose real driver talks to a stand-in. */
+  readonly outputs: readonly string[];
+}
+
 /** A node without its features. */
 export interface BareNode extends NodeContext {
   readonly random: SeededRandom;
@@ -84,6 +95,8 @@ export interface BareNode extends NodeContext {
   readonly store: Store;
   /** Default: the buses of this machine. */
   readonly hardware?: Hardware;
+  /** Only in the demo. */
+  readonly simulation?: SimulatedOffice | undefined;
   /** Missing on a machine without the package. */
   readonly updater?: UpdaterFiles | undefined;
   /** SHA-256. */

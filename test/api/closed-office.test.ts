@@ -5,6 +5,7 @@ import { apiOperations } from "#api/operations";
 import { fault } from "#base/problems/fault";
 import { problemOf, THE_OFFICE } from "#base/problems/problem";
 import { FEATURES } from "#daemon/features";
+import { demoFeature } from "#demo/feature";
 import type { Operation } from "#feature/operation";
 import { alertsFeature } from "#office/alerts/feature";
 import { nodesFeature } from "#office/nodes/feature";
@@ -12,7 +13,7 @@ import { simSigner } from "../simulator/trust.ts";
 import { AS_ADMINISTRATOR, ask, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 
-const OPERATIONS = [...FEATURES, { operations: apiOperations }].flatMap(
+const OPERATIONS = [...FEATURES, demoFeature(), { operations: apiOperations }].flatMap(
   ({ operations = [] }) => operations as readonly Operation[],
 );
 const OPEN = ["GET /v1/access", "GET /v1/health", "GET /v1/packages/{sha256}", "POST /v1/owner"];

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { openApi } from "#api/openapi";
 import { FEATURES } from "#daemon/features";
+import { demoFeature } from "#demo/feature";
 
 interface Operation {
   readonly tags: readonly string[];
@@ -18,8 +19,8 @@ interface Description {
   readonly components: { readonly schemas: Readonly<Record<string, unknown>> };
 }
 
-const routes = FEATURES.flatMap(({ operations = [] }) => operations);
-const description = openApi(FEATURES) as Description;
+const routes = [...FEATURES, demoFeature()].flatMap(({ operations = [] }) => operations);
+const description = openApi([...FEATURES, demoFeature()]) as Description;
 
 test("every operation is in one named group", () => {
   for (const methods of Object.values(description.paths)) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { FEATURES } from "#daemon/features";
+import { demoFeature } from "#demo/feature";
 import type { operation } from "#feature/operation";
 import { roomsFeature } from "#office/rooms/feature";
 import { ask, assertProblem, kitchenPi, serve } from "../support/api-harness.ts";
@@ -213,9 +214,9 @@ test("a deeply nested body is refused at once by every operation", async (contex
   const { port } = await serve(context, { pi: await withHall(context) });
   const body = `${'{"a":'.repeat(8_000)}1${"}".repeat(8_000)}`;
   const served = Object.keys((await ask(port, "/openapi.json")).json().paths as object);
-  const writes = FEATURES.flatMap(({ operations = [] }) => operations).filter(
-    (one) => one.body !== undefined && served.includes(one.path),
-  );
+  const writes = [...FEATURES, demoFeature()]
+    .flatMap(({ operations = [] }) => operations)
+    .filter((one) => one.body !== undefined && served.includes(one.path));
   assert.ok(writes.length > 5);
   for (const { method, path } of writes) {
     const valid = path.replace("{kind}", "co2").replace("{mac}", "3c:22:fb:01:02:03");

@@ -79,8 +79,6 @@ export class Devices implements Service {
   readonly faultSources: ((id: string) => Fault | undefined)[];
   /** Where a device with this MAC address may be now. The feature `control` replaces this. */
   addressOf: WifiSearch["addressOf"] = (mac, config) => this.search.wifi.addressOf(mac, config);
-  /** The ids of outputs whose real driver talks to a stand-in. Only the demo adds one. */
-  readonly simulatedOutputs = new Set<string>();
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
   private basis: Readonly<Record<"all" | "working", unknown> & { more: unknown[] }> | undefined;
@@ -165,7 +163,8 @@ export class Devices implements Service {
 
   /** Whether an output switches nothing real, so that it may obey simulated sensors. */
   isSimulated({ id, config }: Device): boolean {
-    return config.platform === "simulated_switch" || this.simulatedOutputs.has(id);
+    const standIns = this.context.simulation?.outputs ?? [];
+    return config.platform === "simulated_switch" || standIns.includes(id);
   }
 
   /** The room of a device that this Pi serves. */

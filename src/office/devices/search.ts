@@ -40,8 +40,6 @@ export interface FindSource {
 export class DeviceSearch implements Service {
   readonly wifi: WifiSearch;
   readonly sources: FindSource[];
-  /** The demo sets this before the start, so that it uses no real sensor. */
-  skipsBuses = false;
   /** Resolves when no chip is open for a value. A sensor waits for it before it opens its chip. */
   measuring: Promise<unknown> = Promise.resolve();
   private state: "waiting" | "searching" | "stopped" = "waiting";
@@ -102,7 +100,7 @@ export class DeviceSearch implements Service {
   }
 
   private async scan(mode: keyof typeof PAUSE_MS): Promise<readonly Find[]> {
-    if (this.skipsBuses) return [];
+    if (this.context.simulation !== undefined) return [];
     const { timers, self } = this.context;
     const { scanSensors } = await loadScan();
     const inUse = this.devices.served().flatMap(({ config }) => ("i2cBus" in config ? config : []));

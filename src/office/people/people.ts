@@ -2,9 +2,8 @@ import type { Change } from "#base/change";
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { CallingHost, RequestSender } from "#feature/caller";
-import type { ChangeAsker } from "#feature/feature";
+import type { ChangeAsker, FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
-import type { NodeContext } from "#mesh/node-context";
 import type { Network } from "../network/network.ts";
 import { ownersByMac } from "../network/owners.ts";
 import { phoneTable } from "../network/tables.ts";
@@ -26,13 +25,11 @@ const NEWCOMERS_MAX = 256;
 
 /** Lists who is in, and tells whose host sent a request. */
 export class People {
-  /** The host that programs on this Pi stand for. Only the demo sets it. */
-  ownMachine = (): CallingHost | undefined => undefined;
   /** When each host in another subnet last sent a request while it had no owner, by MAC. */
   private readonly newcomers = new Map<string, Millis>();
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: FeatureContext,
     readonly network: Network,
     readonly requests: NameRequests,
   ) {}
@@ -67,7 +64,8 @@ export class People {
 
   /** The host that sent a request. In another subnet, the Pi that searches there knows it. */
   async hostOf({ from, ip, cookie }: RequestSender): Promise<CallingHost | undefined> {
-    if (from === "machine") return this.ownMachine();
+    const { simulation } = this.context;
+    if (from === "machine") return simulation && this.caller(simulation.machineIp);
     if (from !== "office" || ip === undefined) return undefined;
     return (await this.network.isNear(ip))
       ? this.callerAt(ip, await this.network.search.macAt(ip))

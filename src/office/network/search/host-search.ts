@@ -32,8 +32,6 @@ export type SearchSettings = Pick<SearchRules, "awayAfterMs" | "keepMs" | "recor
 
 /** Reads this Pi's neighbour table, and runs the search of each of its subnets. */
 export class HostSearch implements Service {
-  /** Hosts are kept at least this long, whatever the settings say. Only the demo sets it. */
-  keepMsMin: Millis = 0;
   private readonly subnets = new Map<string, SubnetSearch>();
   private readonly rules: SearchRules;
   private readonly namedHosts = new WeakSet<KnownHost>();
@@ -58,7 +56,7 @@ export class HostSearch implements Service {
         return settings().awayAfterMs;
       },
       get keepMs() {
-        return Math.max(settings().keepMs, search.keepMsMin);
+        return Math.max(settings().keepMs, context.simulation?.keepHostsMsMin ?? 0);
       },
       get record() {
         return settings().record;
