@@ -192,12 +192,17 @@ function untidy(all: readonly Source[]): readonly string[] {
 
 /** The files of a feature may import its type from the `feature.ts` that imports them. */
 const OWN_FEATURE_TYPE = /^import type \{[^}]*\} from "\.\.?\/feature\.ts";$/gm;
+/** These features have too many parts for that. Each part names those that it needs. */
+const WITHOUT_OWN_TYPE = /^src\/office\/(devices|sensors)\//;
 
 function cycle(all: readonly Source[]): readonly string[] {
   const edges = new Map(
     all.map(({ path, text }) => [
       path,
-      importsOf({ path, text: text.replace(OWN_FEATURE_TYPE, "") }),
+      importsOf({
+        path,
+        text: WITHOUT_OWN_TYPE.test(path) ? text : text.replace(OWN_FEATURE_TYPE, ""),
+      }),
     ]),
   );
   const done = new Set<string>();

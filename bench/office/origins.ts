@@ -13,10 +13,10 @@ import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-co
 import { Replica } from "#mesh/protocol/replica/replica";
 import { EntryWriter } from "#mesh/protocol/replica/writer";
 import { ONLY } from "#mesh/tables/keys";
-import { holdMs } from "#office/devices/reading-publisher";
 import { type StoredReading, toSample } from "#office/devices/stored-readings";
 import { sampleTable } from "#office/devices/tables";
 import { linksTable, nodeTable } from "#office/nodes/tables";
+import { holdMs } from "#office/sensors/reading-publisher";
 import { generateKeyPem, type Identity, identityFromPem } from "#trust/keys/identity";
 import { firstCredential } from "#trust/members/credential";
 import { atRate } from "../measuring.ts";

@@ -18,6 +18,7 @@ import { overviewFeature } from "#office/overview/feature";
 import { peopleFeature } from "#office/people/feature";
 import { reportFeature } from "#office/report/feature";
 import { roomsFeature } from "#office/rooms/feature";
+import { sensorsFeature } from "#office/sensors/feature";
 import { settingsFeature } from "#office/settings/feature";
 import { statusFeature } from "#office/status/feature";
 import { thermostatsFeature } from "#office/thermostats/feature";
@@ -40,6 +41,7 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   settingsFeature,
   devicesFeature,
   networkFeature,
+  sensorsFeature,
   peopleFeature,
   roomsFeature,
   calendarsFeature,

@@ -6,8 +6,8 @@ import { DAY_MS } from "#base/time/time";
 import { announcedTable } from "#integrations/tables";
 import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
+import { ServedOutputs } from "#office/control/served-outputs";
 import { removalChanges } from "#office/devices/changes";
-import { devicesFeature } from "#office/devices/feature";
 import { subnetTable } from "#office/network/tables";
 import { LOST, named, officeOf } from "./alert-office.ts";
 import type { Node } from "./chat-office.ts";
@@ -86,7 +86,7 @@ test("a flapping device does not flood, and a dead broker is one cause", async (
   }));
   await pi.addDevices({ outputs });
   const faults = new Map<string, Fault>();
-  pi.use(devicesFeature).faultSources.push((id) => faults.get(id));
+  context.mock.method(ServedOutputs.prototype, "faultOf", (id: string) => faults.get(id));
   const heard: string[] = [];
   for (let time = 0; time < 4; time++) {
     faults.set("fan", fault("device-failing", { detail: "no answer: check it" }));

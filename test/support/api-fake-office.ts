@@ -25,7 +25,6 @@ import type { OutputView } from "#office/control/output-views";
 import type { Outputs } from "#office/control/outputs";
 import { switchTable } from "#office/control/tables";
 import { devicesFeature } from "#office/devices/feature";
-import type { PushedReading } from "#office/devices/sensors";
 import { historyFeature } from "#office/history/feature";
 import type { History } from "#office/history/history";
 import type { HistorySpaceDocument } from "#office/history/schemas";
@@ -40,6 +39,8 @@ import type { People } from "#office/people/people";
 import { Rooms, roomsFeature } from "#office/rooms/feature";
 import type { Targets } from "#office/rooms/targets/targets";
 import type { ReadingView, RoomView } from "#office/rooms/views";
+import { sensorsFeature } from "#office/sensors/feature";
+import type { PushedReading } from "#office/sensors/sensors";
 import { settingsFeature } from "#office/settings/feature";
 import { statusFeature } from "#office/status/feature";
 import type { HealthDocument, SelfDocument } from "#office/status/schemas";
@@ -358,7 +359,8 @@ export class FakeOffice {
     const pushed = { find: (id: string) => ({ id }), open: async () => {} };
     const features = new Map<Feature, unknown>([
       [nodesFeature, { list: () => this.nodes(), status }],
-      [devicesFeature, { sensors: this, pushed, roomOf: () => "kitchen" }],
+      [devicesFeature, { roomOf: () => "kitchen" }],
+      [sensorsFeature, { sensors: this, pushed }],
       [networkFeature, network],
       [peopleFeature, people],
       [roomsFeature, rooms],

@@ -15,7 +15,7 @@ import type { Clock } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import { accessFacts } from "#daemon/access-facts";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { devicesFeature } from "#office/devices/feature";
+import { sensorsFeature } from "#office/sensors/feature";
 import { membersFeature } from "#trust/members/feature";
 import { SIM_RECOVERY_KEY, simSign, simSigner } from "../simulator/trust.ts";
 import { FakeOffice } from "./api-fake-office.ts";
@@ -73,7 +73,7 @@ export async function serve(context: TestContext, over: Over & { readonly pi?: M
   const node = { ...pi.context, features, use, clock, timers: systemTimers };
   const loggingTo = (log: Log) => ({ ...node, log, counters: new Counters(log, clock) });
   const served = await start(context, (log) => ({ ...optionsOf(loggingTo(log)), ...rest }));
-  const { mock } = context.mock.method(pi.use(devicesFeature).sensors, "push");
+  const { mock } = context.mock.method(pi.use(sensorsFeature).sensors, "push");
   /** The readings that the Pi has accepted. */
   const pushed = () => mock.calls.flatMap((call) => (call.result?.ok ? call.arguments[0] : []));
   return { ...served, pi, pushed };

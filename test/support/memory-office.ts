@@ -34,9 +34,9 @@ import { accessFeature } from "#office/access/feature";
 import { askFeature } from "#office/ask/feature";
 import { type SwitchWish, switchChange } from "#office/control/changes";
 import { controlFeature } from "#office/control/feature";
-import { devicesFeature } from "#office/devices/feature";
 import { sampleTable } from "#office/devices/tables";
 import { type HostRecord, hostTable, subnetTable } from "#office/network/tables";
+import { sensorsFeature } from "#office/sensors/feature";
 import { namesOf } from "#trust/joining/seek-office";
 import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
@@ -193,7 +193,7 @@ export class MemoryPi {
       office.started.push(service);
       await service.start?.();
     }
-    if (context.features.has(devicesFeature)) await this.use(devicesFeature).sensors.settled();
+    if (context.features.has(sensorsFeature)) await this.use(sensorsFeature).sensors.settled();
   }
 
   /** Adds devices to this Pi as an administrator, and waits until it has opened them. */
@@ -201,7 +201,7 @@ export class MemoryPi {
     const changes = devicesOf(this.host, lists);
     if (changes.length === 0) return;
     await this.change(changes);
-    await this.use(devicesFeature).sensors.settled();
+    await this.use(sensorsFeature).sensors.settled();
   }
 
   /** kill -9, or a power cut: its relays fall off. */

@@ -9,6 +9,7 @@ import type { Timers } from "#base/time/timers";
 import type { FeatureContext } from "#feature/feature";
 import { isInNetwork, isPushed } from "#office/devices/devices";
 import { devicesFeature } from "#office/devices/feature";
+import { sensorsFeature } from "#office/sensors/feature";
 
 const LOOK_MS = 2 * SECOND_MS;
 const PAGE_CHECK_MS = 10 * SECOND_MS;
@@ -19,7 +20,7 @@ const PAGE_CHECK_MS = 10 * SECOND_MS;
  */
 export function workingParts({ overlay, use }: FeatureContext): readonly string[] {
   const devices = use(devicesFeature);
-  const { sensors } = devices;
+  const { sensors } = use(sensorsFeature);
   const working = devices
     .served()
     .filter((device) => !isInNetwork(device) && !isPushed(device))

@@ -2,7 +2,7 @@ import type { AdviceRule } from "#base/readings/advice-rule";
 import type { Kind } from "#base/readings/kind";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { MeshDriver } from "#mesh/driver";
-import type { Devices } from "../devices/feature.ts";
+import type { Devices } from "../devices/served-devices.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
 import type { Rooms } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";

@@ -26,7 +26,6 @@ import { Advice } from "./advice.ts";
 import { controlOperations } from "./operations.ts";
 import { outputDocument, outputProblems } from "./output-views.ts";
 import { Outputs } from "./outputs.ts";
-import { plugAddress } from "./plug-address.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
@@ -71,7 +70,6 @@ export const controlFeature: Feature<Control> = {
     );
     context.run({ start: () => advice.follow(mesh, devices, rooms) });
     context.run({ faults: () => ruleFaults(settings.now.advice, context) });
-    devices.addressOf = (mac, config) => plugAddress(context, config, mac);
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };
   },

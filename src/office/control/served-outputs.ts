@@ -6,9 +6,11 @@ import type { OutputConfig } from "#firmware-bridge/catalogue";
 import { createOutput } from "#firmware-bridge/outputs/catalogue";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { isInNetwork, type OutputDevice, officeDevices } from "../devices/devices.ts";
-import { type Devices, devicesFeature } from "../devices/feature.ts";
+import { devicesFeature } from "../devices/feature.ts";
+import { HeardPublisher } from "../devices/heard-publisher.ts";
 import { OpenDevices } from "../devices/open-devices.ts";
 import { outputTable, rowsOf } from "../devices/outputs/tables.ts";
+import type { Devices } from "../devices/served-devices.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { passwordTable, unreachedTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
@@ -17,6 +19,7 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { lastModeChoice, roomsOf } from "../rooms/targets/equipment.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
+import { sensorsFeature } from "../sensors/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { rulesFor } from "../thermostats/shared/output-rules.ts";
@@ -95,15 +98,8 @@ export class ServedOutputs implements Service {
   constructor(private readonly context: FeatureContext) {
     this.devices = context.use(devicesFeature);
     this.missing = new MissingPis(context);
-    this.devices.heard.statusSources.push((id) => this.drivers.opened.get(id)?.control.status);
-    this.devices.faultSources.push((id) => {
-      const own = this.drivers.opened.get(id);
-      if (own === undefined) return this.drivers.failures.get(id);
-      const { control, publisher, effect, device } = own;
-      return (
-        control.fault ?? publisher.failure ?? effect.fault ?? sharingFault(context, device.config)
-      );
-    });
+    const statusOf = (id: string) => this.drivers.opened.get(id)?.control.status;
+    context.run(new HeardPublisher(this.devices, { role: "output", statusOf }));
   }
 
   start(): void {
@@ -127,6 +123,9 @@ export class ServedOutputs implements Service {
       if (entries.some(counts)) this.lookIn(0);
       else if (this.drivers.opened.size > 0) this.checkRoomsOf(entries);
     });
+    this.devices.every(SECOND_MS, () => {
+      this.devices.writeProblems("output", (id) => this.faultOf(id));
+    });
     this.devices.onChange(() => this.lookIn(0));
     this.lookIn(0);
   }
@@ -141,6 +140,15 @@ export class ServedOutputs implements Service {
     const kept = this.receiptsMax();
     if (kept >= RECEIPTS_MIN) return [];
     return [fault("too-many-outputs", { count: this.served.size, kept })];
+  }
+
+  faultOf(id: string): Fault | undefined {
+    const own = this.drivers.opened.get(id);
+    if (own === undefined) return this.drivers.failures.get(id);
+
+    const { control, publisher, effect, device } = own;
+    const failure = control.fault ?? publisher.failure ?? effect.fault;
+    return failure ?? sharingFault(this.context, device.config);
   }
 
   /** Checks the outputs at once in whose rooms somebody moves or passes, or a contact changes. */
@@ -210,7 +218,7 @@ export class ServedOutputs implements Service {
     const publisher = new OutputPublisher(context, device, () => this.receiptsMax(), former);
     const pinned =
       publisher.firstMac === undefined ? config : { mac: publisher.firstMac, ...config };
-    const addressOf = (mac: string) => this.devices.addressOf(mac, config);
+    const addressOf = (mac: string) => context.use(sensorsFeature).addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), openBroker, addressOf };
     const driver = await createOutput(pinned, deps);
     // Nothing tells what a device that can't be read has done while this Pi was off.

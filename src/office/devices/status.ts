@@ -22,9 +22,9 @@ import {
   officeDevices,
   reportingPis,
 } from "./devices.ts";
-import type { Devices } from "./feature.ts";
 import { pinWarning } from "./pins.ts";
 import type { DeviceDocument } from "./schemas.ts";
+import type { Devices } from "./served-devices.ts";
 import { isSignal } from "./shared/signal.ts";
 import { heardTable, passwordTable } from "./tables.ts";
 

@@ -11,10 +11,11 @@ import type { Kind } from "#base/readings/kind";
 import type { Metric, MetricScope, Service } from "#base/service";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { devicesFeature } from "../devices/feature.ts";
-import { ReadingPublisher } from "../devices/reading-publisher.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
 import type { Nodes } from "../nodes/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { sensorsFeature } from "../sensors/feature.ts";
+import { ReadingPublisher } from "../sensors/reading-publisher.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { roomRules } from "./chosen-sensors.ts";
 import type { OfficeNow } from "./current-rooms.ts";
@@ -71,7 +72,7 @@ export class Rooms implements Service {
       },
     });
     run(doors);
-    run(new ReadingPublisher(context, use(devicesFeature), doors));
+    run(new ReadingPublisher(context, use(devicesFeature), use(sensorsFeature).sensors, doors));
   }
 
   /** All known rooms, sorted by their keys. `overview` adds the facts of later features. */

@@ -8,9 +8,11 @@ import type { Operation } from "#feature/operation";
 import { Encoded, encodedJson, operation, orRefuse, Refused } from "#feature/operation";
 import { deviceOfSensor } from "../devices/changes.ts";
 import { type Device, officeDevices } from "../devices/devices.ts";
-import { type Devices, devicesFeature } from "../devices/feature.ts";
+import { devicesFeature } from "../devices/feature.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { sensorsFeature } from "../sensors/feature.ts";
+import type { PushedSensors } from "../sensors/pushed-sensors.ts";
 import { hasPlaceForDoors } from "./door-counter.ts";
 import type { Rooms } from "./feature.ts";
 import { pictureBytes, planPictures } from "./plan.ts";
@@ -74,14 +76,15 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     run: async ({ body, caller, context }, rooms) => {
       const { link } = caller;
       const devices = context.use(devicesFeature);
+      const { sensors, pushed } = context.use(sensorsFeature);
       const sent = [body].flat();
-      orRefuse(devices.sensors.checkSpace(sent.length));
+      orRefuse(sensors.checkSpace(sent.length));
 
       const readings = sent.map((one) => {
         const measured = valueAndAge(one, context.clock.wallMs());
         if (!measured.ok) throw new Refused(422, measured.error);
 
-        const device = pushSensorCalled(one.sensor, devices, caller);
+        const device = pushSensorCalled(one.sensor, pushed, caller);
         // A sensor may be the first thing in a new room.
         const room = one.room && knownOrNewRoom(one.room, rooms);
         return { ...one, ...measured.value, ...(room && { room }), sensor: device.id };
@@ -92,8 +95,8 @@ export const roomOperations: readonly Operation<Rooms>[] = [
         throw new Refused(403, "this link is not for the sensor's room: ask for another one");
       }
 
-      await devices.pushed.open(readings.map(({ sensor }) => sensor));
-      orRefuse(devices.sensors.push(readings, (doors) => hasPlaceForDoors(context, doors)));
+      await pushed.open(readings.map(({ sensor }) => sensor));
+      orRefuse(sensors.push(readings, (doors) => hasPlaceForDoors(context, doors)));
       return { accepted: readings.length };
     },
   }),
@@ -121,7 +124,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
   }),
 ];
 
-function pushSensorCalled(idOrName: string, { pushed }: Devices, caller: Caller): Device {
+function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Caller): Device {
   const found = pushed.find(idOrName);
   if (found !== undefined) return found;
   if (!meets(caller, "view")) {

@@ -3,7 +3,7 @@ import test from "node:test";
 import { fault } from "#base/problems/fault";
 import { SECOND_MS } from "#base/time/time";
 import { alertsFeature } from "#office/alerts/feature";
-import { devicesFeature } from "#office/devices/feature";
+import { ServedOutputs } from "#office/control/served-outputs";
 import { labelChange } from "#office/network/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -41,7 +41,9 @@ test("a problem of a device or a host is over only when that is heard again", as
   await office.run(2 * SECOND_MS);
   assert.deepEqual([canTell(pi, "climate"), canTell(pi, "climate", "battery-low")], [true, false]);
 
-  pi.use(devicesFeature).faultSources.push(() => fault("device-failing", { detail: "no answer" }));
+  context.mock.method(ServedOutputs.prototype, "faultOf", () =>
+    fault("device-failing", { detail: "no answer" }),
+  );
   await office.run(20 * SECOND_MS);
   assert.equal(canTell(pi, "fan"), false);
 

@@ -5,10 +5,10 @@ import type { Reading } from "#base/readings/reading";
 import { ok } from "#base/result";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import type { Entry } from "#mesh/protocol/replica/entry";
-import type { Devices } from "#office/devices/feature";
-import { ReadingPublisher } from "#office/devices/reading-publisher";
-import type { SensorListener } from "#office/devices/sensors";
+import type { Devices } from "#office/devices/served-devices";
 import { newReadings } from "#office/history/readings";
+import { ReadingPublisher } from "#office/sensors/reading-publisher";
+import type { SensorListener, Sensors } from "#office/sensors/sensors";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
 import { readingViews } from "../../support/reading-views.ts";
@@ -41,16 +41,18 @@ class Pi {
       every: (_: number, tick: () => void) => void this.ticks.push(tick),
     };
     const { self, replica } = this.site;
-    const sensors: { listener?: SensorListener } = {};
+    let listener: SensorListener | undefined;
+    const subscribe = (given: SensorListener) => {
+      listener = given;
+    };
     const { every } = mesh;
-    const devices = { sensors, every, served: () => [], onChange: () => {} } as unknown as Devices;
+    const devices = { every, served: () => [], onChange: () => {} } as unknown as Devices;
     const context = contextWith({ self, replica, clock: this.clock, timers: this.timers, mesh });
-    new ReadingPublisher(context, devices, {
+    new ReadingPublisher(context, devices, { subscribe } as Sensors, {
       shown: ({ value }) => value,
       count: () => {},
     }).start();
-    this.emit = (reading) =>
-      sensors.listener?.reading({ room: "lab", ...reading }, { platform } as Sensor);
+    this.emit = (reading) => listener?.reading({ room: "lab", ...reading }, { platform } as Sensor);
   }
 
   /** Waits like the sensors do, so that all kinds are reported. */

@@ -15,6 +15,7 @@ import { readingsIn, sampleRows } from "#office/devices/stored-readings";
 import { sampleTable, sharedSamplesTable } from "#office/devices/tables";
 import { newReadings } from "#office/history/readings";
 import { roomsFeature } from "#office/rooms/feature";
+import { sensorsFeature } from "#office/sensors/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const SILENCE_MS = 15 * MINUTE_MS;
@@ -38,7 +39,7 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
   const settings = { platform: "simulated", name: "Box", pi: home.host.id, room: "lab" };
   await home.change(ids.map((id) => deviceChange(id, settings)));
   await office.run(2 * SECOND_MS);
-  for (const pi of office.pis) await pi.use(devicesFeature).sensors.settled();
+  for (const pi of office.pis) await pi.use(sensorsFeature).sensors.settled();
   const device = officeDevices(home.context.replica).get("box") ?? assert.fail();
   const listed = home.use(devicesFeature).pisOf(device);
   const [first, second, third] = listed.map((id) => office.pis.find(({ host }) => host.id === id));

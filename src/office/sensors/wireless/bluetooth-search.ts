@@ -4,9 +4,9 @@ import type { Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Radio } from "#firmware-bridge/bluetooth/radio";
 import type { Scanner } from "#firmware-bridge/bluetooth/scanner";
-import { LISTENERS_MAX, officeDevices } from "../devices.ts";
-import type { Devices } from "../feature.ts";
-import { type Find, ownFind } from "../finds.ts";
+import { LISTENERS_MAX, officeDevices } from "../../devices/devices.ts";
+import { type Find, ownFind } from "../../devices/finds.ts";
+import type { Devices } from "../../devices/served-devices.ts";
 import type { FindSource } from "../search.ts";
 
 /** Not whole minutes, so that two surveys can't both miss a sensor that sends once a minute. */

@@ -6,21 +6,25 @@ import { roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
-import { deviceOfSensor } from "./changes.ts";
-import { type Device, isPushed, officeDevices, pushedPis } from "./devices.ts";
-import type { Devices } from "./feature.ts";
+import { deviceOfSensor } from "../devices/changes.ts";
+import { type Device, isPushed, officeDevices, pushedPis } from "../devices/devices.ts";
+import type { Devices } from "../devices/served-devices.ts";
 import {
   lastReadings,
   readingsIn,
   type StoredReading,
   toSample,
   writtenAt,
-} from "./stored-readings.ts";
-import { pushedTable, sampleTable } from "./tables.ts";
+} from "../devices/stored-readings.ts";
+import { pushedTable, sampleTable } from "../devices/tables.ts";
+import type { Sensors } from "./sensors.ts";
 
 /** Lets this Pi serve the push sensors of other Pis, while it has their newest values. */
 export class PushedSensors implements Service {
-  constructor(private readonly devices: Devices) {}
+  constructor(
+    private readonly devices: Devices,
+    private readonly sensors: Sensors,
+  ) {}
 
   start(): void {
     const { mesh, self } = this.devices.context;
@@ -58,7 +62,7 @@ export class PushedSensors implements Service {
     }
 
     this.devices.look();
-    await this.devices.sensors.settled();
+    await this.sensors.settled();
   }
 
   /** Covers values that arrived while this Pi was off, and sensors that were removed. */
@@ -75,7 +79,7 @@ export class PushedSensors implements Service {
 
   /** Otherwise an outdated value would count again when the Pi with the newer one dies. */
   private dropOvertaken(sensor: string): void {
-    const { context, sensors } = this.devices;
+    const { context } = this.devices;
     const { replica, self } = context;
     const own = sampleTable.row(replica, self, sensor);
     const device = own && officeDevices(replica).get(deviceOfSensor(sensor));
@@ -90,7 +94,7 @@ export class PushedSensors implements Service {
       const { kind } = reading;
       const younger = rows.filter((row) => isYounger(row, own, reading));
       // The script's next value is then news, even if it is the same as the last one here.
-      if (younger.length > 0) sensors.pushSensor(device.id)?.forget({ sensor, kind });
+      if (younger.length > 0) this.sensors.pushSensor(device.id)?.forget({ sensor, kind });
       if (younger.some(({ entry }) => hasLaterTime(entry, own.entry, reading)))
         overtaken.push(kind);
     }

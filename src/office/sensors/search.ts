@@ -8,12 +8,11 @@ import type { Hardware } from "#firmware-bridge/buses/hardware";
 import type { FoundDevice } from "#firmware-bridge/sensors/scan/scan";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
-import { officeDevices } from "./devices.ts";
-import type { Devices } from "./feature.ts";
-import { allFinds, FINDS_MAX, type Find, ownFind, usedBy } from "./finds.ts";
-import { foundTable, lookingTable, VALUES_MAX } from "./tables.ts";
-import { BrokerSearch } from "./wireless/broker-search.ts";
-import { WifiSearch } from "./wireless/wifi-search.ts";
+import { officeDevices } from "../devices/devices.ts";
+import { allFinds, FINDS_MAX, type Find, ownFind, usedBy } from "../devices/finds.ts";
+import type { Devices } from "../devices/served-devices.ts";
+import { foundTable, lookingTable, VALUES_MAX } from "../devices/tables.ts";
+import type { Sensors } from "./sensors.ts";
 
 /** The pause between two searches, while somebody looks at the new devices and otherwise. */
 const PAUSE_MS = { looking: 3 * SECOND_MS, idle: MINUTE_MS };
@@ -38,10 +37,6 @@ export interface FindSource {
  * values only while somebody looks, so that an idle office writes nothing.
  */
 export class DeviceSearch implements Service {
-  readonly wifi: WifiSearch;
-  readonly sources: FindSource[];
-  /** Resolves when no chip is open for a value. A sensor waits for it before it opens its chip. */
-  measuring: Promise<unknown> = Promise.resolve();
   private state: "waiting" | "searching" | "stopped" = "waiting";
   private searchedMs: Millis = Number.NEGATIVE_INFINITY;
   private lookingEndsMs: Millis | undefined;
@@ -49,11 +44,10 @@ export class DeviceSearch implements Service {
   constructor(
     private readonly context: FeatureContext,
     private readonly devices: Devices,
+    private readonly sensors: Sensors,
     private readonly hardware: Hardware,
-  ) {
-    this.wifi = new WifiSearch(devices);
-    this.sources = [this.wifi, context.run(new BrokerSearch(devices))];
-  }
+    private readonly sources: readonly FindSource[],
+  ) {}
 
   start(): void {
     this.context.mesh.every(SECOND_MS, () => this.searchIfDue());
@@ -123,11 +117,11 @@ export class DeviceSearch implements Service {
     const { context, hardware } = this;
     const { measureOnce } = await loadScan();
     // A removed sensor may still be closing the chip.
-    await this.devices.sensors.settled();
+    await this.sensors.settled();
     const isFree = !usedBy(officeDevices(context.replica).values())(find);
     if (!isFree || find.device?.role !== "sensor" || this.state === "stopped") return [];
     const values = measureOnce(find.device.config, { ...context, hardware });
-    this.measuring = values;
+    this.sensors.waitFor(values);
     return (await values).slice(0, VALUES_MAX);
   }
 

@@ -2,10 +2,17 @@ import type { NodeId } from "#base/id";
 import { fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
 import type { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
+import {
+  FINDS_MAX,
+  type Find,
+  type Found,
+  idOfFind,
+  ownFind,
+  UNREACHED_BROKER,
+} from "../../devices/finds.ts";
+import type { Devices } from "../../devices/served-devices.ts";
+import { foundTable } from "../../devices/tables.ts";
 import { settingsFeature } from "../../settings/feature.ts";
-import type { Devices } from "../feature.ts";
-import { FINDS_MAX, type Find, type Found, idOfFind, ownFind, UNREACHED_BROKER } from "../finds.ts";
-import { foundTable } from "../tables.ts";
 
 /** The number of Pis that try, one after the other. */
 const PIS_MAX = 3;

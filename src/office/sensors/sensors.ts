@@ -7,7 +7,7 @@ import type { Reading } from "#base/readings/reading";
 import { err, ok, type Result } from "#base/result";
 import type { Metric, Service, WriteRefusal } from "#base/service";
 import { counter, gauge, samplesBy } from "#base/service";
-import type { Millis } from "#base/time/time";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import type { SensorConfig } from "#firmware-bridge/catalogue";
@@ -16,11 +16,12 @@ import type { Sensor, SensorStatus } from "#firmware-bridge/sensors/sensor";
 import { createSensor } from "#firmware-bridge/sensors/sensors";
 import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "#mesh/protocol/replica/origin-limits";
 import { explainWriteFailure } from "#mesh/tables/table";
-import { deviceOfSensor } from "./changes.ts";
-import { type Device, officeDevices } from "./devices.ts";
-import type { Devices } from "./feature.ts";
-import { OpenDevices } from "./open-devices.ts";
-import { deviceProblemTable, passwordTable } from "./tables.ts";
+import { deviceOfSensor } from "../devices/changes.ts";
+import { type Device, isWirelessSensor, officeDevices, reachOf } from "../devices/devices.ts";
+import { OpenDevices } from "../devices/open-devices.ts";
+import type { Devices } from "../devices/served-devices.ts";
+import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
+import type { WifiSearch } from "./wireless/wifi-search.ts";
 
 /** A value for a `push` sensor that this node serves, by its id. */
 export interface PushedReading extends PushedValue {
@@ -35,8 +36,9 @@ export interface SensorListener {
 
 /** The sensors that this Pi serves: their state, and readings that other programs push to them. */
 export class Sensors implements Service {
-  /** A later feature sets it. */
-  listener: SensorListener | undefined;
+  private readonly listeners: SensorListener[] = [];
+  /** Resolves when the search has no chip open for a value. */
+  private measuring: Promise<unknown> = Promise.resolve();
   private readonly drivers: OpenDevices<SensorConfig, Sensor>;
   /** The offsets that each sensor has now. */
   private readonly offsets = new WeakMap<Sensor, Device["offsets"]>();
@@ -47,6 +49,7 @@ export class Sensors implements Service {
     private readonly context: FeatureContext,
     private readonly devices: Devices,
     private readonly hardware: Hardware,
+    private readonly addressOf: WifiSearch["addressOf"],
   ) {
     this.drivers = new OpenDevices({
       open: (config) => this.open(config),
@@ -55,20 +58,23 @@ export class Sensors implements Service {
   }
 
   start(): void {
-    this.devices.onChange(() => {
-      if (this.isStopped) return;
-      const configs = this.devices.served().flatMap(({ id, role, config }) => {
-        const password = passwordTable.get(this.context.replica, id);
-        return role !== "sensor" ? [] : password === undefined ? config : { ...config, password };
-      });
-      void this.drivers.follow(configs);
-      for (const sensor of this.all) this.calibrate(sensor);
-    });
+    this.devices.onChange(() => this.followDevices());
+    this.devices.every(SECOND_MS, () => this.writeProblems());
+    this.followDevices();
   }
 
   stop(): Promise<void> {
     this.isStopped = true;
     return this.drivers.follow([]);
+  }
+
+  subscribe(listener: SensorListener): void {
+    this.listeners.push(listener);
+  }
+
+  /** Opens no chip until the search has its value, and has closed the chip again. */
+  waitFor(measuring: Promise<unknown>): void {
+    this.measuring = measuring;
   }
 
   /** Resolves when the sensors that were just added are open. */
@@ -156,13 +162,37 @@ export class Sensors implements Service {
     return [...this.drivers.opened.values()];
   }
 
+  private followDevices(): void {
+    if (this.isStopped) return;
+    const configs = this.devices.served().flatMap(({ id, role, config }) => {
+      const password = passwordTable.get(this.context.replica, id);
+      return role !== "sensor" ? [] : password === undefined ? config : { ...config, password };
+    });
+    void this.drivers.follow(configs);
+    for (const sensor of this.all) this.calibrate(sensor);
+  }
+
+  private writeProblems(): void {
+    for (const device of this.devices.writeProblems("sensor", (id) => this.faultOf(id))) {
+      if (isWirelessSensor(device) && reachOf(device) === "network") this.noteReach(device);
+    }
+  }
+
+  /** Passes a sensor on to the next Pi, if this one has taken it over and can't reach it. */
+  private noteReach({ id, pi }: Device): void {
+    const { context } = this;
+    if (pi === context.self || this.hasReported(id)) return;
+    if (unreachedTable.get(context.replica, context.self, id) !== undefined) return;
+    unreachedTable.set(context, id, { isUnreached: 1 });
+  }
+
   private async open(config: SensorConfig): Promise<Sensor> {
     const { clock, log, timers, random, openBroker, replica, self } = this.context;
     const record = deviceProblemTable.get(replica, self, config.name);
     const lastFault = record && faultOfRecord(record, ["device"]);
-    const addressOf = (mac: string) => this.devices.addressOf(mac, config);
+    const addressOf = (mac: string) => this.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
-    if ("i2cBus" in config) await this.devices.search.measuring;
+    if ("i2cBus" in config) await this.measuring;
     const hasDevice = (kind: string, room = this.devices.roomOf(config.name)) =>
       [...officeDevices(replica).values()].some((one) => {
         if (one.role !== "output" || one.config.kind !== kind) return false;
@@ -173,10 +203,13 @@ export class Sensors implements Service {
     this.calibrate(sensor);
     const roomOf = ({ room }: { readonly room?: string }) =>
       room ?? this.devices.roomOf(config.name);
-    sensor.onPassage?.((passage) => this.listener?.passage({ ...passage, room: roomOf(passage) }));
+    sensor.onPassage?.((passage) => {
+      for (const one of this.listeners) one.passage({ ...passage, room: roomOf(passage) });
+    });
     sensor.start((reading) => {
       this.reporting.add(sensor);
-      this.listener?.reading(Object.assign({}, reading, { room: roomOf(reading) }), sensor);
+      const inRoom = Object.assign({}, reading, { room: roomOf(reading) });
+      for (const one of this.listeners) one.reading(inRoom, sensor);
     });
     return sensor;
   }

@@ -1,10 +1,11 @@
 import type { Service } from "#base/service";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Scanner } from "#firmware-bridge/bluetooth/scanner";
 import type { SensorStatus } from "#firmware-bridge/sensors/sensor";
 import { SIGNAL_STEP_DB, SteadySignal } from "#firmware-bridge/wireless/steady-signal";
-import { type Device, LISTENERS_MAX, officeDevices } from "../devices.ts";
-import type { Devices } from "../feature.ts";
-import { CHOICES_MAX, frequentTable, heardTable } from "../tables.ts";
+import { type Device, LISTENERS_MAX, officeDevices } from "./devices.ts";
+import type { Devices } from "./served-devices.ts";
+import { CHOICES_MAX, frequentTable, heardTable } from "./tables.ts";
 
 type Heard = Parameters<typeof heardTable.encode>[0];
 
@@ -15,34 +16,42 @@ const SIGNAL_MS = { regularly: 10 * MINUTE_MS, changes: DAY_MS };
 /** The Pis that serve a sensor keep its signal this much longer, so a dead one stays with them. */
 const SERVING_BONUS_MS = MINUTE_MS;
 
+/** The drivers of this Pi's sensors, or those of its outputs. */
+interface Drivers {
+  readonly role: Device["role"];
+  statusOf(id: string): Omit<SensorStatus, "isAlive"> | undefined;
+  readonly bluetooth?: { readonly scanner: Scanner | undefined };
+}
+
 /** Writes this Pi's rows of `heardTable` and `frequentTable`, and changes them seldom. */
 export class HeardPublisher implements Service {
-  /** Each knows the status of some devices that this Pi serves. `control` adds one for outputs. */
-  readonly statusSources: ((id: string) => Omit<SensorStatus, "isAlive"> | undefined)[];
   /** The signals of the served devices that are not heard by radio. */
   private readonly signals = new Map<string, SteadySignal>();
   private readonly startedMs: Millis;
 
-  constructor(private readonly devices: Devices) {
-    this.statusSources = [(id) => devices.sensors.statusOf(id)];
+  constructor(
+    private readonly devices: Devices,
+    private readonly drivers: Drivers,
+  ) {
     this.startedMs = devices.context.clock.monotonicMs();
   }
 
   start(): void {
     this.devices.every(CHECK_MS, () => {
       this.write();
-      this.writeFrequent();
+      if (this.drivers.role === "sensor") this.writeFrequent();
     });
   }
 
   private writeFrequent(): void {
-    const { context, sensors } = this.devices;
+    const { context } = this.devices;
     const { replica, self } = context;
     const old = new Set(frequentTable.rowsIn(replica.state(self)).map(({ key }) => key));
 
     for (const device of this.devices.served()) {
       const { id } = device;
-      if (this.devices.pisOf(device)[0] !== self || !sensors.statusOf(id)?.isFrequent) continue;
+      if (this.devices.pisOf(device)[0] !== self || !this.drivers.statusOf(id)?.isFrequent)
+        continue;
       if (!old.delete(id)) frequentTable.set(context, id, { isFrequent: 1 });
     }
 
@@ -53,9 +62,11 @@ export class HeardPublisher implements Service {
     const { context } = this.devices;
     const { replica, self } = context;
     const served = new Set(this.devices.served().map(({ id }) => id));
-    const old = new Map(heardTable.rowsIn(replica.state(self)).map((row) => [row.key, row.value]));
+    const rows = this.devices.rowsAbout(this.drivers.role, heardTable.rowsIn(replica.state(self)));
+    const old = new Map(rows.map((row) => [row.key, row.value]));
     for (const id of this.signals.keys()) if (!served.has(id)) this.signals.delete(id);
     for (const device of officeDevices(replica).values()) {
+      if (device.role !== this.drivers.role) continue;
       const before = old.get(device.id);
       const row = this.rowOf(device, before, served);
       if (row === undefined) continue;
@@ -71,7 +82,7 @@ export class HeardPublisher implements Service {
     const { id, config } = device;
     const nowMs = this.devices.context.clock.monotonicMs();
     const isServed = served.has(id);
-    const status = isServed ? this.statusSources.map((of) => of(id)).find(Boolean) : undefined;
+    const status = isServed ? this.drivers.statusOf(id) : undefined;
     // A battery's level wavers with the temperature, and is unknown after a restart.
     const level = status?.battery ?? before?.battery;
     const battery = isServed ? stepped(level, before?.battery, BATTERY_STEP_PERCENT) : undefined;
@@ -83,7 +94,7 @@ export class HeardPublisher implements Service {
       steady.add(status?.signal, nowMs);
       return { battery, choices, signal: status?.signal === undefined ? undefined : steady.value };
     }
-    const { scanner } = this.devices.bluetooth;
+    const scanner = this.drivers.bluetooth?.scanner;
     const sender = scanner?.senders.get(config.mac);
     const lastsMs = SIGNAL_MS[config.sends] + (isServed ? SERVING_BONUS_MS : 0);
     const isHeard = !scanner?.problem && nowMs - (sender?.heardMs ?? this.startedMs) < lastsMs;

@@ -9,16 +9,15 @@ import type { Reading } from "#base/readings/reading";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
-import { offlineNodes } from "../../nodes/contact.ts";
-import { deviceOfSensor } from "../changes.ts";
+import { deviceOfSensor } from "../../devices/changes.ts";
 import {
   type Device,
   failureRow,
   isHeardByRadio,
   isWirelessSensor,
   officeDevices,
-} from "../devices.ts";
-import type { Devices } from "../feature.ts";
+} from "../../devices/devices.ts";
+import type { Devices } from "../../devices/served-devices.ts";
 import {
   agedReadings,
   freshMs,
@@ -29,8 +28,15 @@ import {
   toSample,
   writeReadings,
   writtenAt,
-} from "../stored-readings.ts";
-import { REPEAT_AGE_MS, SHARING_MAX, sampleTable, sharedSamplesTable } from "../tables.ts";
+} from "../../devices/stored-readings.ts";
+import {
+  REPEAT_AGE_MS,
+  SHARING_MAX,
+  sampleTable,
+  sharedSamplesTable,
+} from "../../devices/tables.ts";
+import { offlineNodes } from "../../nodes/contact.ts";
+import type { Sensors } from "../sensors.ts";
 
 /** Slow values are written this often. All Pis do it in the same second, to wake less often. */
 const ROUND_MS = 10 * SECOND_MS;
@@ -77,6 +83,7 @@ export class WirelessPublisher {
   constructor(
     private readonly context: NodeContext,
     private readonly devices: Devices,
+    private readonly sensors: Sensors,
   ) {}
 
   start(): void {
@@ -152,7 +159,7 @@ export class WirelessPublisher {
         writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
       if (isKnown || known?.reading === reading) continue;
       // A hacked Pi can invent any number of parts, so this Pi must have heard a part itself.
-      const { sensors } = this.devices;
+      const { sensors } = this;
       const isNewPart = known === undefined && reading.sensor !== device.id;
       if (isNewPart && !(sensors.hasReported(device.id) && sensors.holds(reading, 0))) continue;
       if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) continue;
@@ -235,7 +242,7 @@ export class WirelessPublisher {
     const isOld = nowMs >= dueMs + waitMs;
     if (this.isStarting && origin !== this.context.self) return undefined;
     if (reading.everyMs === 0 || !(isOld || inherits || newest.isOrphan)) return undefined;
-    if (!this.devices.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
+    if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
     const same = waiting?.reading ?? { ...reading, simulated: false };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
   }

@@ -1,16 +1,18 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { plugAddress } from "#office/control/plug-address";
-import { devicesFeature } from "#office/devices/feature";
+import { sensorsFeature } from "#office/sensors/feature";
+import { WifiSearch } from "#office/sensors/wireless/wifi-search";
 import { outputConfig } from "../../support/devices.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 test("a plug that announces a former address is also tried where the Pis have seen it", async (context) => {
   const mac = "a8:03:2a:be:54:dc";
   const pi = await new MemoryOffice(context).add("lab-0", "lab");
-  context.mock.method(pi.use(devicesFeature).search.wifi, "addressOf", () => "192.168.1.50");
+  context.mock.method(WifiSearch.prototype, "addressOf", () => "192.168.1.50");
   pi.see(mac, "10.0.0.50");
   const config = outputConfig({ platform: "shelly", name: "fan", kind: "switch", address: "fan" });
-  const tried = new Set(Array.from({ length: 20 }, () => plugAddress(pi.context, config, mac)));
+  const tried = new Set(
+    Array.from({ length: 20 }, () => pi.use(sensorsFeature).addressOf(mac, config)),
+  );
   assert.deepEqual([...tried].sort(), ["10.0.0.50", "192.168.1.50"]);
 });

@@ -5,12 +5,13 @@ import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
-import { deviceOfSensor } from "./changes.ts";
-import { isHeardByRadio, officeDevices, wasEverAdopted } from "./devices.ts";
-import type { Devices } from "./feature.ts";
-import type { StoredReading } from "./stored-readings.ts";
-import { lastReadings, storedReading, writeReadings } from "./stored-readings.ts";
-import { sampleTable } from "./tables.ts";
+import { deviceOfSensor } from "../devices/changes.ts";
+import { isHeardByRadio, officeDevices, wasEverAdopted } from "../devices/devices.ts";
+import type { Devices } from "../devices/served-devices.ts";
+import type { StoredReading } from "../devices/stored-readings.ts";
+import { lastReadings, storedReading, writeReadings } from "../devices/stored-readings.ts";
+import { sampleTable } from "../devices/tables.ts";
+import type { Sensors } from "./sensors.ts";
 import { WirelessPublisher } from "./wireless/publisher.ts";
 
 /**
@@ -50,13 +51,14 @@ export class ReadingPublisher implements Service {
   constructor(
     private readonly context: NodeContext,
     private readonly devices: Devices,
+    private readonly sensors: Sensors,
     private readonly doors: Doors,
   ) {
-    this.wireless = new WirelessPublisher(context, devices);
-    devices.sensors.listener = {
+    this.wireless = new WirelessPublisher(context, devices, sensors);
+    sensors.subscribe({
       reading: (reading, sensor) => this.take(reading, sensor),
       passage: (passage) => doors.count(passage),
-    };
+    });
   }
 
   start(): void {
@@ -68,7 +70,7 @@ export class ReadingPublisher implements Service {
 
   async stop(): Promise<void> {
     this.wireless.stop();
-    await this.devices.sensors.stop();
+    await this.sensors.stop();
     this.writeDue();
   }
 

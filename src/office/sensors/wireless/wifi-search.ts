@@ -10,9 +10,9 @@ import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Probed } from "#firmware-bridge/wifi/polling";
 import type { AnnouncedServer, ServerQuery } from "#mesh/discovery/discovery-port";
-import type { Devices } from "../feature.ts";
-import { type Find, ownFind } from "../finds.ts";
-import { passwordTable } from "../tables.ts";
+import { type Find, ownFind } from "../../devices/finds.ts";
+import type { Devices } from "../../devices/served-devices.ts";
+import { passwordTable } from "../../devices/tables.ts";
 
 interface Family {
   readonly types: readonly string[];

@@ -1,0 +1,195 @@
+import type { NodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import { diagnosis } from "#base/problems/fault-error";
+import { isNews, recordOfFault } from "#base/problems/fault-record";
+import type { Service } from "#base/service";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { ofTables } from "#mesh/tables/cached";
+import { absentNodes, offlineNodes } from "../nodes/contact.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { nodeRoom } from "../nodes/nodes.ts";
+import { blockedDevices } from "./conflicts.ts";
+import {
+  DEVICE_SOURCES,
+  type Device,
+  hearingPis,
+  listeningPis,
+  officeDevices,
+  pisWithoutUnits,
+  pushedPis,
+  reportingPis,
+} from "./devices.ts";
+import {
+  deviceProblemTable,
+  frequentTable,
+  heardTable,
+  passwordTable,
+  unreachedTable,
+} from "./tables.ts";
+
+/** How often to look for absent Pis. */
+const LOOK_MS = SECOND_MS;
+/** A task that goes through all devices waits this long for each: 15 s with 500 devices. */
+const MS_PER_DEVICE = 30;
+
+/** The same list until a row changes. */
+const frequentRows = ofTables([frequentTable], (replica) => frequentTable.rows(replica));
+
+/** Knows which devices this Pi serves, and publishes their problems. */
+export class Devices implements Service {
+  private readonly listeners: (() => void)[] = [];
+  private own: readonly Device[] = [];
+  private basis: Readonly<Record<"all" | "working", unknown> & { more: unknown[] }> | undefined;
+  private working: ReadonlySet<NodeId> = new Set();
+
+  constructor(readonly context: FeatureContext) {}
+
+  start(): void {
+    const { mesh } = this.context;
+    const tables = [...DEVICE_SOURCES, passwordTable, unreachedTable];
+    mesh.onEntries((entries) => {
+      if (!entries.some(({ key }) => tables.some((table) => table.isChangedBy(key)))) return;
+      this.basis = undefined;
+      this.look();
+    });
+    mesh.every(LOOK_MS, () => this.look());
+    this.look();
+  }
+
+  /** Repeats a task that goes through all devices. With many devices, it runs less often. */
+  every(intervalMs: Millis, task: () => void): void {
+    const { mesh, replica, clock } = this.context;
+    let nextMs = 0;
+    mesh.every(intervalMs, () => {
+      if (clock.monotonicMs() < nextMs) return;
+      nextMs = clock.monotonicMs() + officeDevices(replica).size * MS_PER_DEVICE;
+      task();
+    });
+  }
+
+  /** The devices that this Pi serves now, without those that are in conflict with another. */
+  served(): readonly Device[] {
+    const blocked = blockedDevices(this.context.replica);
+    return this.own.filter(({ id }) => !blocked.has(id));
+  }
+
+  /** The Pis that serve a device, in their order. */
+  pisOf(device: Device): readonly NodeId[] {
+    return reportingPis(device, this.working, this.context.replica);
+  }
+
+  /** The signals with which the working Pis hear a device, in dBm. */
+  signalsOf(id: string): readonly number[] {
+    const { replica } = this.context;
+    const pis = (hearingPis(replica).get(id) ?? []).filter((pi) => this.working.has(pi));
+    return pis.flatMap((pi) => heardTable.get(replica, pi, id)?.signal ?? []);
+  }
+
+  /** Calls `listener` whenever `served` or a password may have changed. */
+  onChange(listener: () => void): void {
+    this.listeners.push(listener);
+  }
+
+  /** The Pis that can serve devices: all but the absent ones. */
+  workingPis(): ReadonlySet<NodeId> {
+    const { replica, self, clock } = this.context;
+    const working = new Set([self, ...[...replica.origins()].map(({ origin }) => origin)]);
+    for (const pi of absentNodes(replica, self, clock.monotonicMs())) working.delete(pi);
+    return working;
+  }
+
+  /** Whether an output switches nothing real, so that it may obey simulated sensors. */
+  isSimulated({ id, config }: Device): boolean {
+    const standIns = this.context.simulation?.outputs ?? [];
+    return config.platform === "simulated_switch" || standIns.includes(id);
+  }
+
+  /** The room of a device that this Pi serves. */
+  roomOf(id: string): string {
+    const { replica, self, use } = this.context;
+    const { room, pi = self } = officeDevices(replica).get(id) ?? {};
+    return room ?? (pi === self ? use(nodesFeature).naming.room : nodeRoom(replica, pi));
+  }
+
+  /** Finds the devices that this Pi serves, if that may have changed. */
+  look(): void {
+    const { replica, self, clock } = this.context;
+    const all = officeDevices(replica);
+    const pis = this.workingPis();
+    const offline = offlineNodes(replica, self, clock.monotonicMs());
+    const working = [...pis].join();
+    const more = [
+      hearingPis(replica),
+      pushedPis(replica),
+      frequentRows(replica),
+      offline.join(),
+      pisWithoutUnits(replica).join(),
+    ];
+    const isSame = all === this.basis?.all && working === this.basis.working;
+    if (isSame && more.every((one, at) => one === this.basis?.more[at])) return;
+
+    this.basis = { all, working, more };
+    this.working = pis;
+    const before = this.own;
+    this.own = [...all.values()].filter((device) =>
+      listeningPis(device, this.pisOf(device), offline, replica).includes(self),
+    );
+    const isSameList =
+      before.length === this.own.length && before.every((one, at) => one.id === this.own[at]?.id);
+    if (!isSame || !isSameList) for (const listener of this.listeners) listener();
+  }
+
+  /** This Pi's rows about the devices of one role. Those of removed devices count as sensors'. */
+  rowsAbout<Row extends { readonly key: string }>(
+    role: Device["role"],
+    rows: readonly Row[],
+  ): Row[] {
+    const all = officeDevices(this.context.replica);
+    return rows.filter(({ key }) => (all.get(key)?.role ?? "sensor") === role);
+  }
+
+  /**
+   * Writes the problems of this Pi's sensors or outputs, given the faults of their drivers.
+   * Returns the devices that have a problem.
+   */
+  writeProblems(
+    role: Device["role"],
+    faultOf: (id: string) => Fault | undefined,
+  ): readonly Device[] {
+    const { context } = this;
+    const nowMs = context.clock.monotonicMs();
+    const rows = deviceProblemTable.rowsIn(context.replica.state(context.self));
+    const unconfirmed = new Map(this.rowsAbout(role, rows).map((row) => [row.key, row]));
+    const troubled: Device[] = [];
+
+    for (const device of this.own.filter((one) => one.role === role)) {
+      const found = this.firstFault(device, faultOf(device.id));
+      if (found === undefined) continue;
+      troubled.push(device);
+
+      const record = recordOfFault(found);
+      const row = unconfirmed.get(device.id);
+      if (row === undefined || isNews([row.value], [record], nowMs - row.heardMs)) {
+        deviceProblemTable.set(context, device.id, record);
+      }
+      unconfirmed.delete(device.id);
+    }
+
+    for (const id of unconfirmed.keys()) deviceProblemTable.delete(context, id);
+    return troubled;
+  }
+
+  private firstFault(
+    { id, role, room, pi }: Device,
+    ofDriver: Fault | undefined,
+  ): Fault | undefined {
+    const { replica } = this.context;
+    const conflict = blockedDevices(replica).get(id);
+    if (conflict !== undefined) return diagnosis(conflict);
+
+    const isHomeless = room === undefined && replica.state(pi) === undefined;
+    const ofRoom = isHomeless ? fault("device-without-room") : undefined;
+    return role === "sensor" ? (ofDriver ?? ofRoom) : (ofRoom ?? ofDriver);
+  }
+}
