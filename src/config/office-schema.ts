@@ -1,10 +1,7 @@
 import * as v from "valibot";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { canBeOfficeNetwork, isSubnet } from "#base/network/private-networks";
-import { RULE_DAYS, USE_THERMOSTAT } from "#base/readings/advice-rule";
-import { ROOM_KINDS } from "#base/readings/kind";
-import { targetRange } from "#base/readings/target-value";
-import { THERMOSTAT_MODES } from "#base/readings/thermostat";
+import { ROOM_KINDS, targetRange } from "#base/readings/kind";
 import { typed } from "#base/settings/mistake";
 import {
   allowedWords,
@@ -34,6 +31,8 @@ import { mqttTopic } from "#integrations/mqtt/settings";
 import { ntfy } from "#integrations/ntfy/settings";
 import { teams } from "#integrations/teams/settings";
 import { webhook } from "#integrations/webhook/settings";
+import { RULE_DAYS, USE_THERMOSTAT } from "./shared/advice-rule.ts";
+import { THERMOSTAT_MODES } from "./shared/thermostat-modes.ts";
 import { timeZone, week, writtenHours } from "./week-schema.ts";
 
 // The settings of the whole office. Every Pi applies what any Pi stored, so no key here may name a

@@ -3,7 +3,6 @@
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
 import { ROOM_KINDS } from "#base/readings/kind";
-import { targetValue } from "#base/readings/target-value";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { described, list } from "#feature/fields";
 import { alertSchema } from "#office/alerts/schemas";
@@ -16,6 +15,7 @@ import { reportSchema } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
 import { targetChange } from "#office/rooms/changes";
 import { type RoomDocument, roomSchema, roomTargetSchema } from "#office/rooms/schemas";
+import { targetValue } from "#office/rooms/shared/target-value";
 import { thermostatSchema } from "#office/thermostats/schemas";
 import { type CallerApi, offset, optional, page, type Tool, tool } from "./tool.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Kind } from "#base/readings/kind";
-import { targetValue } from "#base/readings/target-value";
+import { targetValue } from "#office/rooms/shared/target-value";
 
 const VALUES: readonly (readonly [Kind, number | boolean | string, number])[] = [
   ["temperature", 21, 21],

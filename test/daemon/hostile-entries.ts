@@ -4,12 +4,11 @@
 import assert from "node:assert/strict";
 import { keyOfNodeId, type NodeId } from "#base/id";
 import { fault } from "#base/problems/fault";
-import { recordOfFault } from "#base/problems/fault-record";
 import type { SeededRandom } from "#base/random";
 import { KIND_NAMES } from "#base/readings/kind";
-import { THERMOSTAT_MODES } from "#base/readings/thermostat";
 import { isMapping } from "#base/settings/values";
 import { SCHEMA_BY_KEY } from "#config/office-schema";
+import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { tables } from "#daemon/features";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import { OwnTable } from "#mesh/tables/own-table";
@@ -19,6 +18,7 @@ import type { ToWrite } from "#mesh/tables/table";
 import { decide } from "#office/control/decide";
 import { receiptOf } from "#office/control/receipt";
 import { idOfFind } from "#office/devices/finds";
+import { recordOfFault } from "#office/nodes/fault-record";
 
 export const MAC = "3c:22:fb:01:02:03";
 const HIGHEST = Number.MAX_SAFE_INTEGER;

@@ -1,11 +1,11 @@
 // How a Pi tells the others of a fault, and how often.
 
-import { cutToBytes } from "../bytes/bytes.ts";
-import { many, nested, optional, real, record, text } from "../bytes/tlv.ts";
-import { MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
-import type { Fault } from "./fault.ts";
-import { isProblemType, PROBLEM_TYPES, type SubjectKind } from "./problem-types.ts";
-import { problemSentence } from "./sentence.ts";
+import { cutToBytes } from "#base/bytes/bytes";
+import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
+import type { Fault } from "#base/problems/fault";
+import { isProblemType, PROBLEM_TYPES, type SubjectKind } from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 const NAME_BYTES_MAX = 48;
 const TEXT_BYTES_MAX = 300;

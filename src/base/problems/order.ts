@@ -1,4 +1,4 @@
-// The order of problems. It imports no texts, because the first page has to stay small.
+// The order of problems.
 
 /** The worst comes first. A notice is no fault of a Pi or a device, such as a stuffy room. */
 export const SEVERITIES = ["failure", "warning", "notice"] as const;

@@ -1,13 +1,6 @@
-import type { Millis } from "../time/time.ts";
-import type { Kind } from "./kind.ts";
-
-/**
- * A daily period in minutes after midnight. If `fromMinute` is the greater one, it spans midnight.
- */
-export interface DayPart {
-  readonly fromMinute: number;
-  readonly toMinute: number;
-}
+import type { Kind } from "#base/readings/kind";
+import type { Millis } from "#base/time/time";
+import type { DayPart } from "#base/time/week";
 
 /** The answer to a rule that would switch heating or cooling. */
 export const USE_THERMOSTAT =

@@ -187,6 +187,10 @@ export function isRoomKind(text: string): text is RoomKind {
   return isKind(text) && !isHistoryKind(text) && !["power", "energy", "relay"].includes(text);
 }
 
+export function targetRange(kind: Kind): { readonly min: number; readonly max: number } {
+  return KINDS[kind].target ?? KINDS[kind];
+}
+
 export function isKind(text: string): text is Kind {
   return Object.hasOwn(KINDS, text);
 }

@@ -1,35 +1,13 @@
-import { LANGUAGE_CODES } from "../language/languages.ts";
-import { textsIn } from "../language/translate.ts";
-import { err, ok, type Result } from "../result.ts";
-import type { WriteRefusal } from "../service.ts";
-import { convertUnit } from "./convert-unit.ts";
-import { isBooleanKind, isKind, KINDS, type Kind, UNITS, unitOf } from "./kind.ts";
+import { LANGUAGE_CODES } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
+import { convertUnit } from "#base/readings/convert-unit";
+import { isBooleanKind, KINDS, type Kind, targetRange, UNITS, unitOf } from "#base/readings/kind";
+import { err, ok, type Result } from "#base/result";
+import type { WriteRefusal } from "#base/service";
 
 const NUMBER = /^([+-]?\d+(?:[.,]\d+)?)\s*(\D.*)?$/;
 /** As in "1,000 ppm". */
 const THOUSANDS = /^(\d{1,3})[.,\s](\d{3})(?!\d)/;
-
-/**
- * The targets that anybody on the office network may set: what a room's heating can be asked for
- * without harm. Other values need a link. Guesses.
- */
-export const VISITOR_TARGETS: Readonly<Partial<Record<Kind, [min: number, max: number]>>> = {
-  temperature: [15, 28],
-  humidity: [30, 70],
-  co2: [400, 2_000],
-  light: [0, 1_000],
-};
-
-/** Whether a visitor may set this target. Null clears it. */
-export function isVisitorTarget(kind: string, value: unknown): boolean {
-  const [min, max] = (isKind(kind) && VISITOR_TARGETS[kind]) || [];
-  if (min === undefined || max === undefined) return false;
-  return value === null || (typeof value === "number" && value >= min && value <= max);
-}
-
-export function targetRange(kind: Kind): { readonly min: number; readonly max: number } {
-  return KINDS[kind].target ?? KINDS[kind];
-}
 
 /**
  * The target that a person wrote, such as "21,5", "72F" or "21 °C", in the unit of its kind.

@@ -1,17 +1,11 @@
-// The words of a thermostat, and the sentence that says what it does and until when.
+// The states of a thermostat, and the sentence that says what it does and until when.
 
-import type { Catalogues } from "../language/catalogues.ts";
-import type { LanguageCode } from "../language/languages.ts";
-import { textsIn } from "../language/translate.ts";
-import { DAY_MS, type Millis } from "../time/time.ts";
-import { localDate, localTime, WEEKDAYS } from "../time/week.ts";
-
-export const THERMOSTAT_MODES = ["off", "heat", "cool", "auto"] as const;
-export type ThermostatMode = (typeof THERMOSTAT_MODES)[number];
-
-/** One of a room's two temperatures. */
-export const PRESETS = ["usual", "saving"] as const;
-export type Preset = (typeof PRESETS)[number];
+import type { Catalogues } from "#base/language/catalogues";
+import type { LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
+import { DAY_MS, type Millis } from "#base/time/time";
+import { localDate, localTime, WEEKDAYS } from "#base/time/week";
+import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
 
 /** The reasons for a setpoint. The first one that applies counts. */
 export const THERMOSTAT_STATES = [

@@ -1,5 +1,5 @@
-import type { NodeId } from "../id.ts";
-import { NAME_LENGTH_MAX } from "../readings/reading.ts";
+import type { NodeId } from "#base/id";
+import { NAME_LENGTH_MAX } from "#base/readings/reading";
 
 /** Enough to tell a few nodes with one name apart. */
 const ID_LENGTH = 4;

@@ -2,8 +2,15 @@
 // on the time zone of this machine.
 
 import { Temporal } from "temporal-polyfill";
-import type { DayPart } from "../readings/advice-rule.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "./time.ts";
+
+/**
+ * A daily period in minutes after midnight. If `fromMinute` is the greater one, it spans midnight.
+ */
+export interface DayPart {
+  readonly fromMinute: number;
+  readonly toMinute: number;
+}
 
 export const WEEKDAYS = [
   "monday",

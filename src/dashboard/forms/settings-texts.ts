@@ -1,6 +1,6 @@
-import { RULE_DAYS } from "#base/readings/advice-rule";
 import type { InputMistake, MistakeType } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
+import { RULE_DAYS } from "#config/shared/advice-rule";
 import type { ReadingKind } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 import { type SettingsPhrases, settingsEnglish } from "../texts/settings-english.ts";

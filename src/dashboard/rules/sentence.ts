@@ -1,6 +1,6 @@
-import { RULE_DAYS } from "#base/readings/advice-rule";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
 import type { Values } from "#base/settings/values";
+import { RULE_DAYS } from "#config/shared/advice-rule";
 import { adviceIn } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";

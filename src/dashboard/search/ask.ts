@@ -130,7 +130,7 @@ async function withThermostat(done: string, room: string, { format, settings }: 
   const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
   const thermostat = all?.find((one) => one.room === room);
   if (thermostat === undefined) return done;
-  const { explainThermostat } = await import("#base/readings/thermostat");
+  const { explainThermostat } = await import("#office/thermostats/shared/states");
   const why = explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees });
   return `${done}. ${why}`;
 }

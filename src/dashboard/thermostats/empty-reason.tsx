@@ -10,7 +10,7 @@ export function runsWhileEmpty({ occupancy }: RoomDocument, { action }: Thermost
 }
 
 /** The sentences are too long for the start page, which seldom needs one. */
-const loadSentences = () => import("#base/readings/thermostat");
+const loadSentences = () => import("#office/thermostats/shared/states");
 
 /** Says on a card why an empty room is heated or cooled. */
 export function EmptyReason({ thermostat }: { readonly thermostat: ThermostatDocument }) {

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { VISITOR_TARGETS } from "#base/readings/target-value";
 import { targetChange } from "#office/rooms/changes";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
+import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
 import { change, errorText } from "../connection/requests.ts";

@@ -1,6 +1,6 @@
 import { isBooleanKind, KINDS, type Kind, UNITS } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
-import { VISITOR_TARGETS } from "#base/readings/target-value";
+import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import type { Topics } from "./topics.ts";
 

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { KIND_NAMES } from "#base/readings/kind";
-import { PRESETS, THERMOSTAT_MODES } from "#base/readings/thermostat";
+import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { described, list, nodeId, optionalField, word } from "#feature/fields";
 import { INTENT_NAMES } from "./intent.ts";
 

@@ -1,6 +1,6 @@
-import type { AdviceRule } from "#base/readings/advice-rule";
 import type { Kind } from "#base/readings/kind";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import type { MeshDriver } from "#mesh/driver";
 import type { Devices } from "../devices/served-devices.ts";
 import { hasReadings } from "../devices/stored-readings.ts";

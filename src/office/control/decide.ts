@@ -1,5 +1,5 @@
-import type { AdviceRule } from "#base/readings/advice-rule";
 import type { Switched } from "#base/readings/output";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import { CLAIMS } from "../devices/outputs/tables.ts";
 import type { Condition, ControlFacts, OutputPolicy } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";

@@ -9,8 +9,8 @@
 
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
-import { type AdviceRule, USE_THERMOSTAT } from "#base/readings/advice-rule";
 import { mappingOf } from "#base/settings/values";
+import { type AdviceRule, USE_THERMOSTAT } from "#config/shared/advice-rule";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { Refused } from "#feature/operation";

@@ -1,9 +1,9 @@
 // The inputs of a decision: the policy of an output, and the facts. A receipt has both.
 
 import * as v from "valibot";
-import { RULE_DAYS } from "#base/readings/advice-rule";
 import { KIND_NAMES, type Kind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
+import { RULE_DAYS } from "#config/shared/advice-rule";
 import { finite, list } from "#feature/fields";
 import type { RoomReadingView } from "../rooms/views.ts";
 import { thermostatFactsSchema, thermostatPolicySchema } from "../thermostats/aim.ts";

@@ -1,5 +1,4 @@
 import * as v from "valibot";
-import { possibleTarget } from "#base/readings/target-value";
 import { parseDuration } from "#base/time/duration";
 import type { FeatureContext } from "#feature/feature";
 import { described, list, roomParameter, textParameter } from "#feature/fields";
@@ -7,6 +6,7 @@ import type { Call, Operation } from "#feature/operation";
 import { operation, orRefuse } from "#feature/operation";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
+import { possibleTarget } from "../rooms/shared/target-value.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { switchChange } from "./changes.ts";

@@ -1,7 +1,7 @@
 import * as v from "valibot";
-import { type AdviceRule, type DayPart, RULE_DAYS } from "#base/readings/advice-rule";
 import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
-import { localTime, type Week, workingPeriod } from "#base/time/week";
+import { type DayPart, localTime, type Week, workingPeriod } from "#base/time/week";
+import { type AdviceRule, RULE_DAYS } from "#config/shared/advice-rule";
 import { finite } from "#feature/fields";
 import type { OccupancyView, ReadingView, TargetView } from "../rooms/views.ts";
 

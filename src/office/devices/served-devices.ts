@@ -1,12 +1,12 @@
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import { diagnosis } from "#base/problems/fault-error";
-import { isNews, recordOfFault } from "#base/problems/fault-record";
 import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { ofTables } from "#mesh/tables/cached";
 import { absentNodes, offlineNodes } from "../nodes/contact.ts";
+import { isNews, recordOfFault } from "../nodes/fault-record.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { blockedDevices } from "./conflicts.ts";

@@ -1,7 +1,6 @@
 import * as v from "valibot";
 import { many, nested, optional, real, record, text, uint } from "#base/bytes/tlv";
 import { isOfType } from "#base/problems/fault";
-import { faultRecord } from "#base/problems/fault-record";
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { messageWith, mistakeLine } from "#base/settings/mistake";
 import { SECOND_MS } from "#base/time/time";
@@ -11,6 +10,7 @@ import { codesTooLong } from "#firmware-bridge/outputs/infrared-codes";
 import { nodeKey, singleKey, textKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
+import { faultRecord } from "../nodes/fault-record.ts";
 import { DEVICE_ID_PATTERN } from "./changes.ts";
 import type { DeviceSettings } from "./schemas.ts";
 

@@ -1,5 +1,4 @@
 import { type Fault, fault } from "#base/problems/fault";
-import { isNews, recordOfFault } from "#base/problems/fault-record";
 import { SEVERITIES } from "#base/problems/order";
 import { rulesOf } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
@@ -8,6 +7,7 @@ import type { FeatureContext } from "#feature/feature";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { ONLY } from "#mesh/tables/keys";
 import { offlineNodes } from "./contact.ts";
+import { isNews, recordOfFault } from "./fault-record.ts";
 import { nodeName } from "./nodes.ts";
 import { FAULTS_MAX, faultsTable } from "./tables.ts";
 

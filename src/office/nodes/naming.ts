@@ -1,13 +1,13 @@
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { Service } from "#base/service";
-import { distinctName } from "#base/text/distinct-name";
 import { SECOND_MS } from "#base/time/time";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
 import { unreachedNodes } from "./contact.ts";
 import { type Arrivals, nodeName } from "./nodes.ts";
+import { distinctName } from "./shared/distinct-name.ts";
 import { nodeTable, piTable } from "./tables.ts";
 
 /** How often to look for another node with the same name. */

@@ -3,7 +3,6 @@ import type { Address } from "#base/id";
 import { type NodeId, parseAddress } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { isName } from "#base/readings/reading";
-import { distinctName } from "#base/text/distinct-name";
 import type { Millis } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { OriginState } from "#mesh/protocol/replica/origin-state";
@@ -11,6 +10,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
 import { absentNodes, type Contact, contactWith, silentNodes } from "./contact.ts";
+import { distinctName } from "./shared/distinct-name.ts";
 import { linksTable, nodeTable } from "./tables.ts";
 
 export interface NodeView extends Contact {

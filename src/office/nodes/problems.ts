@@ -3,13 +3,13 @@
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
-import { faultOfRecord } from "#base/problems/fault-record";
 import { type Problem, problemId, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
 import type { FeatureContext } from "#feature/feature";
 import { recoveryKeyTable } from "#feature/writers";
 import { ONLY } from "#mesh/tables/keys";
 import { cutOff } from "./contact.ts";
+import { faultOfRecord } from "./fault-record.ts";
 import type { NodeView } from "./nodes.ts";
 import { faultsTable } from "./tables.ts";
 

@@ -1,11 +1,11 @@
 import * as v from "valibot";
 import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/tlv";
-import { faultRecord } from "#base/problems/fault-record";
 import { isName } from "#base/readings/reading";
 import { administrators, EXAMPLE_KEY } from "#feature/writers";
 import { nodeKey, singleKey } from "#mesh/tables/keys";
 import { nodeIdField, ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
+import { faultRecord } from "./fault-record.ts";
 
 const NAME_BYTES_MAX = 64;
 const ADDRESS_BYTES_MAX = 262;

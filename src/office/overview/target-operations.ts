@@ -1,6 +1,5 @@
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
-import { targetValue } from "#base/readings/target-value";
 import { roomKey } from "#base/text/room-name";
 import { optionalField, roomKindParameter, roomParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
@@ -13,6 +12,7 @@ import { knownRoom } from "../rooms/room-of-request.ts";
 import { isFollowed } from "../rooms/room-state.ts";
 import type { RoomTargetDocument } from "../rooms/schemas.ts";
 import { roomTargetSchema, targetBody } from "../rooms/schemas.ts";
+import { targetValue } from "../rooms/shared/target-value.ts";
 import type { Targets } from "../rooms/targets/targets.ts";
 import type { RoomOverview } from "./rooms.ts";
 

@@ -1,10 +1,10 @@
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
-import { isImageName } from "#base/text/distinct-name";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { silentNodes } from "../nodes/contact.ts";
 import { nodeName } from "../nodes/nodes.ts";
+import { isImageName } from "../nodes/shared/distinct-name.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
 import { roomReading } from "./rooms.ts";

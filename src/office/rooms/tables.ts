@@ -1,10 +1,9 @@
 import * as v from "valibot";
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
-import { type Kind, ROOM_KINDS } from "#base/readings/kind";
-import { isVisitorTarget, targetRange } from "#base/readings/target-value";
-import { PRESETS } from "#base/readings/thermostat";
+import { type Kind, ROOM_KINDS, targetRange } from "#base/readings/kind";
 import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import { PRESETS } from "#config/shared/thermostat-modes";
 import { roomOfRequest } from "#feature/fields";
 import { administrator, administrators, linkHolder, linkTable } from "#feature/writers";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -12,6 +11,7 @@ import { keyOfParts, nameKey, numberKey, singleKey, wordKey } from "#mesh/tables
 import { nodeIdField, ownTable } from "#mesh/tables/own-table";
 import { type Author, register } from "#mesh/tables/register";
 import { sensorKey } from "../devices/tables.ts";
+import { isVisitorTarget } from "../settings/shared/visitor-targets.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 import { PARTS_MAX, PICTURES_MAX } from "./changes.ts";
 import { floorOrBuilding, placeSchema, planPictureSchema } from "./schemas.ts";

@@ -1,7 +1,7 @@
 import type { NodeId } from "#base/id";
 import type { Kind, Unit } from "#base/readings/kind";
-import type { Preset } from "#base/readings/thermostat";
 import type { Millis } from "#base/time/time";
+import type { Preset } from "#config/shared/thermostat-modes";
 
 /** The newest value of one sensor and kind. */
 export interface ReadingView {

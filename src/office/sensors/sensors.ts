@@ -1,6 +1,5 @@
 import { groupBy } from "#base/group-by";
 import type { Fault } from "#base/problems/fault";
-import { faultOfRecord } from "#base/problems/fault-record";
 import type { Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -21,6 +20,7 @@ import { type Device, isWirelessSensor, officeDevices, reachOf } from "../device
 import { OpenDevices } from "../devices/open-devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
+import { faultOfRecord } from "../nodes/fault-record.ts";
 import type { WifiSearch } from "./wireless/wifi-search.ts";
 
 /** A value for a `push` sensor that this node serves, by its id. */

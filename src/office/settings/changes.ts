@@ -1,11 +1,11 @@
 // Builds the changes of settings that an administrator signs. The page and the commands share it.
 
 import type { Change } from "#base/change";
-import { isVisitorTarget } from "#base/readings/target-value";
 import { isMapping, mappingOf, type Values, valueAt } from "#base/settings/values";
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
 import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
+import { isVisitorTarget } from "./shared/visitor-targets.ts";
 
 /** The keys of settings have up to three parts, as in `chat.slack.channel`. */
 const KEY_PARTS_MAX = 3;

@@ -1,5 +1,4 @@
 import * as v from "valibot";
-import type { AdviceRule } from "#base/readings/advice-rule";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import { mapping } from "#base/settings/schema-values";
 import { secretHint, type Values, withValue } from "#base/settings/values";
@@ -14,6 +13,7 @@ import {
   SCHEMA_BY_KEY,
 } from "#config/office-schema";
 import { fileSchema } from "#config/schema";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import { hostFor } from "./secrets.ts";
 import { adviceIn } from "./shared/ready-rules.ts";
 

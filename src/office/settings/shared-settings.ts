@@ -1,12 +1,12 @@
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
-import type { AdviceRule } from "#base/readings/advice-rule";
 import { err, ok, type Result } from "#base/result";
 import type { Service, WriteRefusal } from "#base/service";
 import { mistakeLine } from "#base/settings/mistake";
 import { mappingOf } from "#base/settings/values";
 import { isZone } from "#base/time/week";
 import type { OfficeSettings } from "#config/office-schema";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import type { NodeContext } from "#mesh/node-context";
 import { checkSetting, firstProblems, problemsText, resolve } from "./resolve.ts";
 import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";

@@ -1,12 +1,8 @@
 import * as v from "valibot";
-import {
-  PRESETS,
-  type Preset,
-  THERMOSTAT_MODES,
-  type ThermostatState,
-} from "#base/readings/thermostat";
 import type { Millis } from "#base/time/time";
+import { PRESETS, type Preset, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { finite } from "#feature/fields";
+import type { ThermostatState } from "./shared/states.ts";
 
 /** The settings of a room's thermostat. Temperatures are in °C. */
 export const thermostatPolicySchema = v.strictObject({

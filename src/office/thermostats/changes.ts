@@ -1,8 +1,8 @@
 // Builds the changes of thermostats that people sign. The page, the commands and the demo share it.
 
 import type { Change } from "#base/change";
-import type { Preset, ThermostatMode } from "#base/readings/thermostat";
 import type { WrittenHours } from "#base/time/week";
+import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
 import type { ThermostatDocument } from "./schemas.ts";
 
 export function modeChange(room: string, mode: ThermostatMode): Change {

@@ -1,10 +1,10 @@
 // The one range of comfort. Problems, advice, answers and the report all judge a room by it, and
 // the page draws the problems.
 
-import type { AdviceRule } from "#base/readings/advice-rule";
 import { KINDS, type Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import { workingPeriod } from "#base/time/week";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import { roomsFeature } from "../rooms/feature.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";

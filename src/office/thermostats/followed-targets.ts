@@ -1,6 +1,6 @@
 import { groupBy } from "#base/group-by";
-import type { AdviceRule } from "#base/readings/advice-rule";
 import type { Kind } from "#base/readings/kind";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";

@@ -1,11 +1,11 @@
 // Reads from the row of an output whether it runs, and whether it follows its thermostat.
 
-import type { ThermostatOverride } from "#base/readings/thermostat";
 import type { FeatureContext } from "#feature/feature";
 import type { ClimateJob } from "#firmware-bridge/outputs/driver";
 import { type OutputDevice, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { CLAIMS, type OutputRecord, outputTable, rowsOf } from "../devices/outputs/tables.ts";
+import type { ThermostatOverride } from "./shared/states.ts";
 
 /** The last row of an output's serving Pi. Undefined while no Pi serves it. */
 export function presentRow(

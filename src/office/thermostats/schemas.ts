@@ -1,12 +1,8 @@
 import * as v from "valibot";
-import {
-  PRESETS,
-  THERMOSTAT_MODES,
-  THERMOSTAT_OVERRIDES,
-  THERMOSTAT_STATES,
-} from "#base/readings/thermostat";
 import type { WrittenHours } from "#base/time/week";
+import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { described, list, optionalField, time, unit, word } from "#feature/fields";
+import { THERMOSTAT_OVERRIDES, THERMOSTAT_STATES } from "./shared/states.ts";
 
 /** The thermostat of a room with heating or cooling. */
 export const thermostatSchema = v.object({

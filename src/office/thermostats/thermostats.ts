@@ -1,16 +1,9 @@
 import type { Change } from "#base/change";
-import type {
-  Preset,
-  ThermostatMode,
-  ThermostatOverride,
-  ThermostatState,
-} from "#base/readings/thermostat";
-import { explainThermostat } from "#base/readings/thermostat";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Week, WrittenHours } from "#base/time/week";
-import { endOfDay, hoursOf, workingPeriod } from "#base/time/week";
+import { endOfDay, hoursOf, type Week, type WrittenHours, workingPeriod } from "#base/time/week";
+import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { isAirConditioner, isValve } from "#firmware-bridge/outputs/catalogue";
@@ -37,6 +30,11 @@ import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
 import { presetChange } from "./changes.ts";
 import { isDoing, overrideIn, presentRow } from "./output-state.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
+import {
+  explainThermostat,
+  type ThermostatOverride,
+  type ThermostatState,
+} from "./shared/states.ts";
 import { headStartTable } from "./tables.ts";
 
 /** Stands for working hours that don't begin in the next weeks. */

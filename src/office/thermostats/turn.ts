@@ -1,5 +1,5 @@
 import type { Switched } from "#base/readings/output";
-import type { ThermostatMode } from "#base/readings/thermostat";
+import type { ThermostatMode } from "#config/shared/thermostat-modes";
 
 /** The mode in which a thermostat does only this job. */
 export const MODE_FOR = { heating: "heat", cooling: "cool" } as const;

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { type Fault, fault } from "#base/problems/fault";
-import { recordOfFault } from "#base/problems/fault-record";
 import { problemOf } from "#base/problems/problem";
 import { err } from "#base/result";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -11,6 +10,7 @@ import type { AlertDocument } from "#office/alerts/schemas";
 import type { AnswerDocument } from "#office/ask/schemas";
 import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
+import { recordOfFault } from "#office/nodes/fault-record";
 import { faultsTable, nodeTable } from "#office/nodes/tables";
 import type { HealthDocument } from "#office/status/schemas";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { AdviceRule } from "#base/readings/advice-rule";
 import { MINUTE_MS } from "#base/time/time";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { Advice, AdviceHistory } from "#office/control/advice";
 import type { StoredReading } from "#office/devices/stored-readings";

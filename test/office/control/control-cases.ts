@@ -1,8 +1,8 @@
 import { pick, type Random, randomInt } from "#base/random";
-import { RULE_DAYS } from "#base/readings/advice-rule";
 import { ROOM_KINDS } from "#base/readings/kind";
-import { THERMOSTAT_MODES } from "#base/readings/thermostat";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { RULE_DAYS } from "#config/shared/advice-rule";
+import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import type { Condition, ControlFacts, MeasuredFacts, OutputPolicy } from "#office/control/inputs";
 
 export interface ControlCase {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { AdviceRule } from "#base/readings/advice-rule";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import { conditionOf, type Decision, decide } from "#office/control/decide";
 import { type ControlFacts, measuredFacts, type OutputPolicy } from "#office/control/inputs";
 import { ruleTime } from "#office/control/rules";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { RULE_DAYS } from "#base/readings/advice-rule";
 import { localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
+import { RULE_DAYS } from "#config/shared/advice-rule";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { ReceiptDocument } from "#office/control/schemas";
 import { hoursChange } from "#office/thermostats/changes";

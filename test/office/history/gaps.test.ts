@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { fault } from "#base/problems/fault";
-import { recordOfFault } from "#base/problems/fault-record";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { deviceProblemTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
+import { recordOfFault } from "#office/nodes/fault-record";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const SILENT = recordOfFault(fault("device-hanging"));

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { explainThermostat } from "#base/readings/thermostat";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import type { ThermostatFacts, ThermostatPolicy } from "#office/thermostats/aim";
 import { aimOf, headStartMs, savingOf } from "#office/thermostats/aim";
+import { explainThermostat } from "#office/thermostats/shared/states";
 
 const POLICY: ThermostatPolicy = {
   mode: "heat",

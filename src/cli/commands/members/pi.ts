@@ -5,12 +5,12 @@ import { endAfter } from "#api/client/access";
 import { EXIT, ExitError } from "#base/exit";
 import type { NodeId } from "#base/id";
 import { shortId } from "#base/id";
-import { distinctName } from "#base/text/distinct-name";
 import { visibleText } from "#base/text/visible-text";
 import { instant } from "#feature/fields";
 import { DEEDS } from "#office/access/shared/deeds";
 import { deviceSchema } from "#office/devices/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
+import { distinctName } from "#office/nodes/shared/distinct-name";
 import { selfSchema } from "#office/status/schemas";
 import {
   codeRevocation,

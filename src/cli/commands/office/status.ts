@@ -1,6 +1,5 @@
 import * as v from "valibot";
 import { shortId } from "#base/id";
-import { isDistinctName } from "#base/text/distinct-name";
 import { type ConnectionDocument, connectionSchema } from "#integrations/schemas";
 import { alertSchema } from "#office/alerts/schemas";
 import {
@@ -9,6 +8,7 @@ import {
   type NodeDocument,
   nodeSchema,
 } from "#office/nodes/schemas";
+import { isDistinctName } from "#office/nodes/shared/distinct-name";
 import { type SelfDocument, selfSchema } from "#office/status/schemas";
 import { type MemberDocument, memberSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";

@@ -1,10 +1,10 @@
 import { EXIT, ExitError } from "#base/exit";
 import { isRoomKind, ROOM_KINDS } from "#base/readings/kind";
-import { targetValue } from "#base/readings/target-value";
 import { ok } from "#base/result";
 import { isRoomName, roomKey } from "#base/text/room-name";
 import { newRoomChanges, targetChange } from "#office/rooms/changes";
 import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
+import { targetValue } from "#office/rooms/shared/target-value";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { quantity, roomTitle } from "../../format.ts";

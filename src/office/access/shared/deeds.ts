@@ -1,10 +1,10 @@
 // Says for each register what a change of it did. `test/office/access/sentences.test.ts` fails for
 // a register that is missing here.
 
-import { THERMOSTAT_MODES } from "#base/readings/thermostat";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { MINUTE_MS } from "#base/time/time";
 import { WEEKDAYS } from "#base/time/week";
+import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import type { Wording } from "./wording.ts";
 
 /** A change as the log has it. */

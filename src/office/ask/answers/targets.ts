@@ -1,7 +1,7 @@
-import { type Kind, unitOf } from "#base/readings/kind";
-import { possibleTarget, targetRange } from "#base/readings/target-value";
-import { explainThermostat } from "#base/readings/thermostat";
+import { type Kind, targetRange, unitOf } from "#base/readings/kind";
 import { isFollowed } from "../../rooms/room-state.ts";
+import { possibleTarget } from "../../rooms/shared/target-value.ts";
+import { explainThermostat } from "../../thermostats/shared/states.ts";
 import { MODE_FOR } from "../../thermostats/turn.ts";
 import type { AskView } from "../view.ts";
 import { missing } from "./outputs.ts";

@@ -4,8 +4,8 @@ import { textsIn } from "#base/language/translate";
 import { KINDS, type Kind, UNITS, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import type { Switched } from "#base/readings/output";
-import type { ThermostatState } from "#base/readings/thermostat";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { ThermostatState } from "../../thermostats/shared/states.ts";
 
 /** Why an output is on or off. */
 export type Reason =

@@ -1,4 +1,4 @@
-import type { ThermostatMode } from "#base/readings/thermostat";
+import type { ThermostatMode } from "#config/shared/thermostat-modes";
 import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";

@@ -1,12 +1,12 @@
 import * as v from "valibot";
-import { isVisitorTarget } from "#base/readings/target-value";
-import { THERMOSTAT_MODES, type ThermostatMode } from "#base/readings/thermostat";
 import type { WrittenHours } from "#base/time/week";
 import { roomTemperature } from "#config/office-schema";
+import { THERMOSTAT_MODES, type ThermostatMode } from "#config/shared/thermostat-modes";
 import { writtenHours } from "#config/week-schema";
 import { administrator } from "#feature/writers";
 import { keyOfParts, nameKey, wordKey } from "#mesh/tables/keys";
 import { register } from "#mesh/tables/register";
+import { isVisitorTarget } from "../../settings/shared/visitor-targets.ts";
 import { visitorsMay } from "../../settings/tables.ts";
 import { roomUser, targetTable } from "../tables.ts";
 

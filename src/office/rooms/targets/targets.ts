@@ -1,10 +1,10 @@
 import { type Kind, UNITS, unitOf } from "#base/readings/kind";
-import { isVisitorTarget, VISITOR_TARGETS } from "#base/readings/target-value";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { MINUTE_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { OfficeTime } from "../../nodes/office-clock.ts";
+import { isVisitorTarget, VISITOR_TARGETS } from "../../settings/shared/visitor-targets.ts";
 import { targetTable } from "../tables.ts";
 import type { AnyTargetView, TargetView } from "../views.ts";
 import { targetViews } from "./stored-targets.ts";

@@ -1,9 +1,9 @@
 import type { Kind } from "#base/readings/kind";
-import type { Preset, ThermostatMode } from "#base/readings/thermostat";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
+import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
 import type { FeatureContext } from "#feature/feature";
 import type { OfficeTime } from "../../nodes/office-clock.ts";
 import { settingsFeature } from "../../settings/feature.ts";

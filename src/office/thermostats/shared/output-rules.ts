@@ -1,5 +1,5 @@
-import type { AdviceRule } from "#base/readings/advice-rule";
 import type { OutputKind } from "#base/readings/output";
+import type { AdviceRule } from "#config/shared/advice-rule";
 
 /** A fan without a rule follows the targets of its room. The differences are guesses. */
 const VENTILATION: readonly AdviceRule[] = [

@@ -1,0 +1,44 @@
+import type { Kind } from "#base/readings/kind";
+import type { Millis } from "#base/time/time";
+import type { DayPart } from "#base/time/week";
+
+/** The answer to a rule that would switch heating or cooling. */
+export const USE_THERMOSTAT =
+  "rules don't heat or cool. Use the room's thermostat, and the settings thermostat and week";
+
+export const RULE_DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
+
+/**
+ * Announces a text, or switches an output on, while a value in a room is above or below a limit.
+ * `aboveTarget` and `belowTarget` are differences to the room's target. They have no effect without
+ * a target.
+ */
+export interface AdviceRule {
+  /** Undefined for a rule without limits, which depends on the hour and on people alone. */
+  readonly kind?: Kind;
+  /** The rule applies to all rooms if this is undefined. */
+  readonly room?: string;
+  readonly above?: number;
+  readonly below?: number;
+  readonly aboveTarget?: number;
+  readonly belowTarget?: number;
+  /** How long the value has to be beyond the limit before the rule applies. */
+  readonly forMs: Millis;
+  /** How far the value has to return within the limit before the rule ends. */
+  readonly hysteresis: number;
+  /** Applies only while somebody, or nobody, is in the room. */
+  readonly while?: "occupied" | "empty";
+  /** Applies only during this period, or during the working hours of the room. */
+  readonly hours?: DayPart | "working";
+  /** Applies only on these days. Hours over midnight belong to the day on which they begin. */
+  readonly days?: readonly (typeof RULE_DAYS)[number][];
+  /** The office's quiet hours, if they hold this rule's advice back. */
+  readonly quiet?: DayPart;
+  /** Instead of a kind, for advice: applies while a window is open. */
+  readonly window?: "open";
+  /** For advice: applies only while a room in use is too warm, and nothing cools it. */
+  readonly needs?: "cooling";
+  readonly say?: string;
+  /** The outputs to switch on: a kind such as `light`, or the id of one. */
+  readonly switch?: string;
+}

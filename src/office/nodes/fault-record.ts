@@ -1,0 +1,73 @@
+// How a Pi tells the others of a fault, and how often.
+
+import { cutToBytes } from "#base/bytes/bytes";
+import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
+import type { Fault } from "#base/problems/fault";
+import { isProblemType, PROBLEM_TYPES, type SubjectKind } from "#base/problems/problem-types";
+import { problemSentence } from "#base/problems/sentence";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+
+const NAME_BYTES_MAX = 48;
+const TEXT_BYTES_MAX = 300;
+const FIGURES_MAX = 4;
+const TYPE = /^[a-z0-9-]+$/;
+
+/** Figures may change all the time. New words and new numbers wait this long. Guesses. */
+const WORDS_PAUSE_MS = 10 * SECOND_MS;
+const NUMBERS_PAUSE_MS = 5 * MINUTE_MS;
+
+const figureRecord = record({
+  name: text(1, NAME_BYTES_MAX),
+  words: optional(text(2, TEXT_BYTES_MAX)),
+  number: optional(real(3)),
+});
+
+export const faultRecord = record({
+  type: text(1, NAME_BYTES_MAX),
+  figures: many(nested(2, figureRecord), FIGURES_MAX),
+  /** For Pis that don't know the type yet. */
+  text: text(3, TEXT_BYTES_MAX),
+});
+export type FaultRecord = Parameters<typeof faultRecord.encode>[0];
+
+/** Long texts are cut, so that the record fits. */
+export function recordOfFault(fault: Fault): FaultRecord {
+  const figures = Object.entries(fault.figures).map(([name, value]) =>
+    typeof value === "number" ? { name, number: value } : { name, words: cut(value) },
+  );
+  return { type: fault.type, figures, text: cut(problemSentence(fault, "en")) };
+}
+
+/** Reads another Pi's record. Undefined if its type is not about one of these subjects. */
+export function faultOfRecord(
+  { type, figures: all, text }: FaultRecord,
+  subjects: readonly SubjectKind[],
+): Fault | undefined {
+  const figures = Object.fromEntries(
+    all.map(({ name, words = "", number }) => [
+      name,
+      Number.isFinite(number) ? (number ?? 0) : words,
+    ]),
+  );
+  if (!isProblemType(type)) return TYPE.test(type) ? { type, figures, text } : undefined;
+  return subjects.includes(PROBLEM_TYPES[type].subject) ? { type, figures } : undefined;
+}
+
+/** Whether to replace the records that were written `ageMs` ago. Another type does not wait. */
+export function isNews(
+  written: readonly FaultRecord[],
+  present: readonly FaultRecord[],
+  ageMs: Millis,
+): boolean {
+  const differIn = (part: (one: FaultRecord) => unknown) =>
+    JSON.stringify(written.map(part)) !== JSON.stringify(present.map(part));
+
+  if (differIn(({ type }) => type)) return true;
+  if (differIn(({ figures }) => figures.map(({ words }) => words))) return ageMs >= WORDS_PAUSE_MS;
+  const hasNewNumber = differIn(({ figures }) => figures.map(({ number }) => number));
+  return hasNewNumber && ageMs >= NUMBERS_PAUSE_MS;
+}
+
+function cut(words: string): string {
+  return cutToBytes(words, TEXT_BYTES_MAX);
+}

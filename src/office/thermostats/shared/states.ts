@@ -1,0 +1,87 @@
+// The states of a thermostat, and the sentence that says what it does and until when.
+
+import type { Catalogues } from "#base/language/catalogues";
+import type { LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
+import { DAY_MS, type Millis } from "#base/time/time";
+import { localDate, localTime, WEEKDAYS } from "#base/time/week";
+import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
+
+/** The reasons for a setpoint. The first one that applies counts. */
+export const THERMOSTAT_STATES = [
+  "frost",
+  "off",
+  "window",
+  "today",
+  "working",
+  "occupied",
+  "no-clock",
+  "early",
+  "saving",
+] as const;
+export type ThermostatState = (typeof THERMOSTAT_STATES)[number];
+
+/** The reasons for which a room's devices don't do what its thermostat asks. */
+export const THERMOSTAT_OVERRIDES = ["on-by-hand", "off-by-hand", "tripped", "limited"] as const;
+export type ThermostatOverride = (typeof THERMOSTAT_OVERRIDES)[number];
+
+type SentenceName = keyof Catalogues["thermostat-states"]["sentences"];
+
+/** The fields of a thermostat's document that its sentence depends on. */
+interface Explained {
+  readonly state: ThermostatState;
+  readonly modes: readonly ThermostatMode[];
+  readonly preset: Preset | null;
+  readonly temperature: number | null;
+  readonly setpoint: number | null;
+  readonly until: string | null;
+  readonly time_zone: string;
+  readonly action: "heating" | "cooling" | "idle" | "off";
+  readonly override?: ThermostatOverride;
+  readonly has_valve?: boolean;
+  readonly for_booking?: boolean;
+}
+
+/** Says in one sentence what a thermostat does, and until when. Times are those of the office. */
+export function explainThermostat(
+  thermostat: Explained,
+  language: LanguageCode,
+  { nowMs, degrees }: { readonly nowMs: Millis; degrees(degC: number): string },
+): string {
+  const { setpoint, until, time_zone: zone } = thermostat;
+  const end = until ? endTexts(zone, Date.parse(until), nowMs, language) : undefined;
+  const name = sentenceOf(thermostat);
+  // Only some sentences have a variant that names their end.
+  const variant = end ? (`${name}_timed` as SentenceName) : name;
+  return textsIn(language, "thermostat-states")([`sentences.${variant}`, `sentences.${name}`], {
+    replace: { ...end, setpoint: degrees(setpoint ?? 0) },
+  });
+}
+
+function sentenceOf(thermostat: Explained): SentenceName {
+  const { state, modes, preset, temperature, has_valve, for_booking, action, override } =
+    thermostat;
+  if (override === "on-by-hand") return `${action === "cooling" ? action : "heating"}-by-hand`;
+
+  const isBlind = temperature === null && !has_valve;
+  const isResting = state === "off" || state === "window" || isBlind;
+  if (isResting && (action === "heating" || action === "cooling")) return `still-${action}`;
+  if (state === "off") return modes.includes("heat") ? state : "off-cooling";
+  if (state === "window") return state;
+  if (isBlind) return "no-value";
+
+  if (override !== undefined) return override;
+  if (for_booking && (state === "working" || state === "early")) return `${state}-booking`;
+  return state === "today" && preset === "saving" ? "today-saving" : state;
+}
+
+/** `when` is `18:00` today, `Monday 6:30` within a week, and later `2027-01-04 6:30`. */
+function endTexts(zone: string, atMs: Millis, nowMs: Millis, language: LanguageCode) {
+  const { date, weekday } = localTime(zone, atMs);
+  const time = localDate(zone, atMs).toISOString().slice(11, 16).replace(/^0/, "");
+  if (date === localTime(zone, nowMs).date) return { time, when: time };
+
+  const t = textsIn(language, "thermostat-states");
+  const day = atMs - nowMs < 6 * DAY_MS ? t(`days.${WEEKDAYS[weekday] ?? "monday"}`) : date;
+  return { time, when: t("dayAndTime", { day, time }) };
+}

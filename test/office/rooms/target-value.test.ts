@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { Kind } from "#base/readings/kind";
+import { targetValue } from "#office/rooms/shared/target-value";
+
+const VALUES: readonly (readonly [Kind, number | boolean | string, number])[] = [
+  ["temperature", 21, 21],
+  ["temperature", "21,5", 21.5],
+  ["temperature", "21.5", 21.5],
+  ["temperature", "21C", 21],
+  ["temperature", "21 °C", 21],
+  ["temperature", "21º", 21],
+  ["temperature", "21 degrees", 21],
+  ["temperature", "72F", 22.2222],
+  ["humidity", "45 %", 45],
+  ["co2", "1,000 ppm", 1_000],
+  ["co2", "1.000", 1_000],
+  ["motion", "yes", 1],
+  ["motion", false, 0],
+];
+
+for (const [kind, written, value] of VALUES) {
+  test(`${kind} "${written}" is ${value}`, () => {
+    assert.deepEqual(targetValue(kind, written), { ok: true, value });
+  });
+}
+
+const REFUSED: readonly (readonly [Kind, number | boolean | string, RegExp])[] = [
+  ["temperature", 210, /^a target of 210 °C is not possible: use from 5 to 35 °C$/],
+  ["temperature", "72", /use from 5 to 35 °C, or write 72F for Fahrenheit$/],
+  ["temperature", "21 bananas", /^"21 bananas" is not a target for temperature/],
+  ["temperature", "warm", /^"warm" is not a target/],
+  ["temperature", "", /is not a target/],
+  ["temperature", true, /is not a target/],
+  ["temperature", Number.NaN, /is not a target/],
+  ["motion", 21, /needs yes or no/],
+];
+
+for (const [kind, written, expected] of REFUSED) {
+  test(`${kind} "${written}" is refused`, () => {
+    const result = targetValue(kind, written);
+    assert.match(result.ok ? "accepted" : result.error.detail, expected);
+  });
+}
