@@ -81,11 +81,19 @@ export interface Leaver extends Leaving {
 interface Departure {
   /** Her links and join codes end with her. */
   readonly leaver?: Leaver | undefined;
-  /** The keys of former passwords. Their people stay, and so do their links and join codes. */
+  /** The keys of former passwords. Their people stay, so `end` must sign `grants` again. */
   readonly passwords?: readonly string[];
   readonly links?: readonly EndingLink[];
-  /** Signs the change that ends the access. `lost` has the keys of values that would end too. */
-  end(held: Session, lost: readonly string[]): Promise<unknown>;
+  /** Signs the change that ends the access. */
+  end(held: Session, unsigned: Unsigned): Promise<unknown>;
+}
+
+/** The changes that would end with the access. */
+interface Unsigned {
+  /** The keys of the values for which the Pi had no room. */
+  readonly lost: readonly string[];
+  /** The links and join codes of former passwords. */
+  readonly grants: readonly ChangeInForce[];
 }
 
 interface EndingLink extends Pick<Link, "role"> {
@@ -95,11 +103,8 @@ interface EndingLink extends Pick<Link, "role"> {
 
 /** Only for the owner, or for the recovery key if the owner leaves. It changes nothing. */
 export async function previewLeaving(session: Session, person: string): Promise<Leaving> {
-  const { owner } = await people(session);
-  if (person !== owner.value.key) await listWith(session, person);
-
+  const hers = await changesOfLeaver(session, await keysOfLeaver(session, person));
   const all = await allChanges(session);
-  const hers = signedBy(session, all, [person]);
   const members = (await session.send("GET", "/v1/members")) as readonly MemberDocument[];
 
   const pis = codesIn(hers).flatMap((code) => {
@@ -138,40 +143,81 @@ export async function removeAdministrator(
 ): Promise<Left> {
   const { person } = leaving;
   const list = await listWith(session, person);
-  const value = list.value.filter(({ key }) => key !== person);
+  const keys = keysOf(list.value, person);
+  const value = list.value.filter(({ key }) => !keys.includes(key));
   const left = await leave(session, {
     leaver: { ...leaving, keep },
-    end: (held) => signList(held, { ...list, value }, [{ key: REMOVED + person, value: true }]),
+    end: (held) => signList(held, { ...list, value }, keys.map(keyRemoval)),
   });
   return { ...left, administrators: value };
 }
 
-/** Only for the owner: gives an administrator the key of a new password. Returns the list. */
+/**
+ * Only for the owner: gives an administrator the key of a new password. Returns the list. If it
+ * throws, she may be listed with both keys, until it is repeated or she is removed.
+ */
 export async function replaceKey(session: Session, old: string, key: Key) {
   const list = await listWith(session, old);
-  if (old === key.id) return list.value;
+  const keys = keysOf(list.value, old);
+  const passwords = keys.filter((one) => one !== key.id);
+  if (passwords.length === 0) return list.value;
 
-  const value = list.value.map((one) => (one.key === old ? { ...one, key: key.id } : one));
-  const { grants } = await leave(session, {
-    passwords: [old],
-    end(held, lost) {
-      if (lost.length > 0) {
-        throw new AccessError(
-          "this Pi has no room for all that this person has set: use another Pi",
-        );
-      }
-      return signList(held, { ...list, value }, [
-        { key: REMOVED + old, value: true },
-        { key: REMOVED + key.id, after: 0 },
-      ]);
+  const value = list.value
+    .filter((one) => one.key === old || !keys.includes(one.key))
+    .map((one) => (one.key === old ? { ...one, key: key.id } : one));
+  const former = list.value.filter((one) => passwords.includes(one.key));
+  const admission = { key: REMOVED + key.id, after: 0 };
+  const removals = passwords.map(keyRemoval);
+
+  await leave(session, {
+    passwords,
+    async end(held, { lost, grants }) {
+      refuseIfLost(lost);
+      const admissions = keys.includes(key.id) ? [] : [admission];
+      if (grants.length === 0)
+        return signList(held, { ...list, value }, [...removals, ...admissions]);
+
+      // Both keys count for a moment. In the owner's name, her links would survive her removal.
+      await signList(held, { ...list, value: [...value, ...former] }, admissions).catch((error) => {
+        if (statusOf(error) !== 422) throw error;
+        throw new AccessError("a new password needs a free place: remove an administrator first");
+      });
+      refuseIfLost(await signAgain({ ...held, key }, grants));
+      return signList(held, { ...(await listWith(held, key.id)), value }, removals);
     },
   });
-
-  // Her links and codes become hers again, so that they still end when she leaves.
-  const owners = grants.length === 0 ? [] : await changesBy(session, session.key.id);
-  const hers = owners.filter((one) => grants.includes(one.key));
-  await signAgain({ ...session, key }, hers);
   return value;
+}
+
+function refuseIfLost(lost: readonly string[]): void {
+  if (lost.length === 0) return;
+  throw new AccessError("this Pi has no room for all that this person has set: use another Pi");
+}
+
+function keyRemoval(key: string): Change {
+  return { key: REMOVED + key, value: true };
+}
+
+/** All keys of the person who has this one. An interrupted new password leaves her with several. */
+function keysOf(list: readonly Person[], person: string): string[] {
+  const hers = personKey(list.find(({ key }) => key === person)?.name ?? "");
+  return list.filter(({ name }) => personKey(name) === hers).map(({ key }) => key);
+}
+
+/** The owner's keys include the recovery key, which has her links while she gets a new password. */
+async function keysOfLeaver(session: Session, person: string): Promise<string[]> {
+  const { owner } = await people(session);
+  if (person === owner.value.key) return [person, session.office];
+  return keysOf((await listWith(session, person)).value, person);
+}
+
+/** The recovery key goes on counting, so only its links and join codes matter. */
+async function changesOfLeaver(session: Session, keys: readonly string[]) {
+  const { office } = session;
+  const all = (await Promise.all(keys.map((key) => changesBy(session, key)))).flat();
+  return all.filter(
+    ({ key, signer }) => signer !== office || (GIVES_ACCESS.test(key) && key !== CODE + office),
+  );
 }
 
 /**
@@ -199,14 +245,17 @@ export async function nameOwner(
   // An administrator who becomes the owner leaves the list.
   const next = { ...list, value: list.value.filter((one) => !isNamed(one)) };
   const ownKeys = [former.value, ...list.value].filter(isNamed).map(({ key }) => key);
-  // She may keep her password. Its key does not count between the new list and her naming.
-  if (ownKeys.includes(owner.key.id))
-    await signAgain(recovery, await changesBy(recovery, owner.key.id));
 
+  const lostOwn: string[] = [];
   const left = await leave(recovery, {
     leaver,
     passwords: ownKeys.filter((key) => key !== owner.key.id),
-    async end(held) {
+    async end(held, { grants }) {
+      // She may keep her password. Its key does not count between the new list and her naming.
+      const kept = ownKeys.includes(owner.key.id) ? await changesBy(held, owner.key.id) : [];
+      await signAgain(held, kept);
+      lostOwn.push(...(await signAgain(held, grants)));
+
       const saved = await keepRowsOfOwner(held, former.value.key);
       const naming = { ...named, after: former.after };
       await change(held, [...saved, next, naming]).catch(async () => {
@@ -218,7 +267,7 @@ export async function nameOwner(
   });
 
   await signAgain(owner, await changesBy(owner, recovery.office));
-  return { ...left, administrators: next.value };
+  return { ...left, lost: [...left.lost, ...lostOwn], administrators: next.value };
 }
 
 /** Signs the owner's removals of people again. Returns her "saved", which has to be made anew. */
@@ -239,9 +288,13 @@ async function keepRowsOfOwner(recovery: Session, owner: string): Promise<Change
 async function leave(session: Session, { leaver, passwords = [], links = [], end }: Departure) {
   const { links: shown = [], members = [], keep = [] } = leaver ?? {};
   const signer = session.key.id;
-  const holding = await holdBack(session, leaver ? [leaver.person, ...passwords] : passwords);
-  const hers = leaver ? await changesBy(session, leaver.person) : [];
-  const renewed = (await Promise.all(passwords.map((key) => changesBy(session, key)))).flat();
+  const keys = leaver ? await keysOfLeaver(session, leaver.person) : [];
+  const ending = [...keys, ...passwords].filter((key) => key !== session.office);
+  const holding = await holdBack(session, ending);
+  const hers = await changesOfLeaver(session, keys);
+  const ofPasswords = await changesOfLeaver(session, passwords);
+  const grants = ofPasswords.filter(({ key }) => GIVES_ACCESS.test(key));
+  const renewed = ofPasswords.filter(({ key }) => !GIVES_ACCESS.test(key));
 
   const isKept = (link: MadeLink) =>
     keep.includes(link.key) && shown.some((one) => JSON.stringify(one) === JSON.stringify(link));
@@ -282,15 +335,22 @@ async function leave(session: Session, { leaver, passwords = [], links = [], end
   const lostCodes = used.filter((code) => !revoked.includes(code)).map((code) => CODE + code);
   const lost = [...(await removeWhileRoom(held, removals)), ...lostCodes, ...lostSettings];
 
-  await end(held, lost);
+  const revocationsOf = (changes: readonly ChangeInForce[]) => [
+    ...linksIn(changes).flatMap((link) => (isKept(link) ? [] : linkRevocation(link.key, signer))),
+    ...codesIn(changes).flatMap((code) => (unused.includes(code) ? revocationOf(code) : [])),
+  ];
+  // Only a revocation ends a link or code of the recovery key.
+  const lasting = hers.filter((one) => one.signer === session.office);
+  lost.push(...(await removeWhileRoom(held, revocationsOf(lasting))));
+
+  await end(held, { lost, grants });
 
   // These have ended with her signature. The revocations keep them from coming back with her key.
   // They come last, so that no number of them can hold up her removal.
-  const revocations = endedLinks.map(({ key }) => linkRevocation(key, signer));
-  await removeWhileRoom(session, [...revocations, ...unused.flatMap(revocationOf)]).catch(() => {});
+  const ended = hers.filter((one) => one.signer !== session.office);
+  await removeWhileRoom(session, revocationsOf(ended)).catch(() => {});
 
-  const grants = renewed.map(({ key }) => key).filter((key) => GIVES_ACCESS.test(key));
-  return { endedLinks, keptLinks, endedCodes: codes, lost, grants };
+  return { endedLinks, keptLinks, endedCodes: codes, lost };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { RenderableProps } from "preact";
+import { contactWarning } from "#api/client/out-of-contact";
 import { useScrollTo } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { forgetLink } from "../connection/own-key.ts";
@@ -7,6 +8,7 @@ import { Allowed } from "../forms/allowed.tsx";
 import { useAccessTexts } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import type { AccessTexts } from "../texts/access-english.ts";
+import { useLocale } from "../texts/locale.ts";
 import { Administrators } from "./administrators.tsx";
 import { JoinCodes } from "./join-codes.tsx";
 import { Links } from "./links.tsx";
@@ -23,6 +25,7 @@ interface Props {
 export function AccessPage({ office, part, children }: RenderableProps<Props>) {
   const words = useAccessTexts();
   const user = useUser();
+  const warning = contactWarning(office.nodes.values(), useLocale().settings.language);
   useScrollTo(part);
   if (user === undefined) return null;
   const { kind, name, role } = user.you;
@@ -35,15 +38,16 @@ export function AccessPage({ office, part, children }: RenderableProps<Props>) {
         </p>
       )}
       <Section id="administrators">
-        <Administrators key={role} user={user} />
+        <Administrators key={role} user={user} warning={warning} />
       </Section>
       <Allowed to="administer">
         <Section id="links">
-          <Links office={office} />
+          <Links office={office} warning={warning} />
         </Section>
         <Section id="join-codes">
           <JoinCodes />
         </Section>
+        {warning && <p class="note poor">{warning}</p>}
         {children}
         <Section id="recovery-key">
           <RecoveryKey user={user} />

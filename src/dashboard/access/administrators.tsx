@@ -19,10 +19,12 @@ type Task =
 
 interface Props {
   readonly user: User;
+  /** Names the Pis that are out of contact. Empty if there are none. */
+  readonly warning: string;
 }
 
 /** The list of administrators. The owner can change it. */
-export function Administrators({ user: { owner, administrators, you } }: Props) {
+export function Administrators({ user: { owner, administrators, you }, warning }: Props) {
   const words = useAccessTexts();
   const [task, setTask] = useState<Task>();
   const [message, setMessage] = useState("");
@@ -56,6 +58,7 @@ export function Administrators({ user: { owner, administrators, you } }: Props) 
       {you.kind === "administrator" && !you.is_owner && <p>{words.askOwner}</p>}
       {task === undefined && <p role="status">{message}</p>}
       {task === undefined && opener(words.addAdministrator, { to: "password" })}
+      {task?.person && warning && <p class="note poor">{warning}</p>}
       {task?.to === "password" && (
         <PasswordForm key={task.person?.key} person={task.person} close={close} />
       )}

@@ -21,8 +21,14 @@ import { useLocale } from "../texts/locale.ts";
 
 const DAYS = [30, 1, 7, 365];
 
+interface Props {
+  readonly office: LiveOffice;
+  /** Names the Pis that are out of contact. Empty if there are none. */
+  readonly warning: string;
+}
+
 /** The links of colleagues, wall screens and scripts, and the form that makes one. */
-export function Links({ office }: { readonly office: LiveOffice }) {
+export function Links({ office, warning }: Props) {
   const { texts, format } = useLocale();
   const words = useAccessTexts();
   const links = useDocument<LinkDocument[]>("/v1/links") ?? [];
@@ -63,7 +69,7 @@ export function Links({ office }: { readonly office: LiveOffice }) {
             </span>
             <Form
               button={words.revoke}
-              question={words.revokeLink(link.name)}
+              question={`${warning}\n\n${words.revokeLink(link.name)}`.trim()}
               submit={() => administer((session) => removeLink(session, link.key).then(setLost))}
             />
             {link.key === made?.id && (

@@ -1,4 +1,5 @@
 import { keyOfSeed } from "#api/client/keys";
+import { fetchContactWarning } from "#api/client/out-of-contact";
 import { keyOfPassword } from "#api/client/passwords";
 import type { AccessDocument } from "#office/access/schemas";
 import { recoverySeed } from "#office/access/shared/recovery-key";
@@ -31,7 +32,7 @@ interface Props {
  * password were enough, its thief could lock her out.
  */
 export function OwnerPassword({ user, close }: Props) {
-  const { texts } = useLocale();
+  const { texts, settings } = useLocale();
   const words = useAccessTexts();
   const canFetchKey = user.you.is_owner && user.recovery_key === "unsaved";
 
@@ -59,6 +60,10 @@ export function OwnerPassword({ user, close }: Props) {
         if (owner !== null && personKey(owner.name) !== personKey(name)) {
           throw new Error(words.ownerIsCalled(owner.name));
         }
+
+        const warning = await fetchContactWarning({ send }, settings.language);
+        if (warning !== "" && !confirm(warning)) throw new Error(warning);
+
         const asOwner = {
           office,
           key,

@@ -2,6 +2,7 @@
 
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
+import { endsAccess, fetchContactWarning } from "#api/client/out-of-contact";
 import type { Change } from "#base/change";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { calendarChange } from "#office/calendars/changes";
@@ -199,15 +200,24 @@ function withCalendar({ room, changes }: RoomChangesDocument, address: string): 
 
 /** Asks the Pi first, so that nobody confirms a deletion which is then refused. */
 function DeleteRoom({ room }: { readonly room: string }) {
-  const { texts } = useLocale();
+  const { texts, settings } = useLocale();
   const words = useRoomPanelTexts();
   const [failed, setFailed] = useState<FailedRequest>();
   const inside = (failed?.status === CONFLICT && failed.errors) || [];
 
   const remove = async () => {
-    const listed = await withEdits((session, client) => client.roomDeletion(session, room));
+    const listed = await withEdits(async (session, client) => {
+      const deletion = await client.roomDeletion(session, room);
+      const warning = endsAccess(deletion.changes)
+        ? await fetchContactWarning(session, settings.language)
+        : "";
+      return { ...deletion, warning };
+    });
     setFailed(listed.ok ? undefined : listed);
-    if (!listed.ok || !confirm(words.deleteQuestion(roomName(listed.document.room)))) return;
+    if (!listed.ok) return;
+
+    const question = words.deleteQuestion(roomName(listed.document.room));
+    if (!confirm(`${listed.document.warning}\n\n${question}`.trim())) return;
 
     const result = await change(listed.document.changes);
     if (result.ok) location.hash = "#/";

@@ -227,7 +227,7 @@ test("when an administrator is removed, her revocations stay, and what the owner
 test("with the first Pi dead, the recovery key names a new owner, and the former one leaves", async () => {
   await first.end("SIGKILL");
   await steps.makeLink(await olivia.session(api()), { name: "Hers", role: "use", endsMs: null });
-  const naming = "recovery-key --owner Nora --keep Kept --json";
+  const naming = "recovery-key --owner Nora --keep Kept Root's --json";
   assertFailed(await command(naming, {}, makeRootKey().text), 77, /another office/);
   const { password } = JSON.parse((await command(naming, {}, recovery.text)).stdout);
   assert.deepEqual(await links(), ["Kept by Nora", "Root's by Nora", "Wall by Bea"]);

@@ -12,9 +12,10 @@ import {
   removeLink,
   replaceKey,
 } from "#api/client/leaving";
+import { endsAccess, fetchContactWarning } from "#api/client/out-of-contact";
 import { linkRevocation } from "#base/change";
 import { Refused } from "#feature/operation";
-import { administrator, linkTable } from "#feature/writers";
+import { administrator, linkTable, listedAdministrators } from "#feature/writers";
 import { SHARES } from "#mesh/protocol/replica/origin-limits";
 import { encodeSigned } from "#mesh/tables/register-write";
 import { signHere } from "#office/access/changes";
@@ -412,6 +413,100 @@ test("new passwords end nothing, and her links still end when she leaves", async
 
   await removeAdministrator(owner, await previewLeaving(owner, doraNew.id));
   assert.deepEqual(linksOf(lab), []);
+});
+
+/** Makes sessions whose connection breaks after they have stored `writes` requests in all. */
+function breakingAfter(writes: number, pi: MemoryPi): (key: Key) => Session {
+  let left = writes;
+  return (key) => {
+    const session = sessionOf(key, pi);
+    const send: Session["send"] = async (method, path, body) => {
+      if (left === 0) throw new Error("no connection");
+      if (body && "signer" in body) left--;
+      return session.send(method, path, body);
+    };
+    return { ...session, send };
+  };
+}
+
+const keyOfDora = ({ context }: MemoryPi) =>
+  listedAdministrators(context.replica).find(({ name }) => name === "Dora")?.key ?? "";
+
+const RESETS = [
+  {
+    name: "Dora",
+    maker: dora,
+    reset: (as: (key: Key) => Session, pi: MemoryPi) =>
+      replaceKey(as(olivia), keyOfDora(pi), newKey()),
+    async leave(pi: MemoryPi) {
+      const session = sessionOf(olivia, pi);
+      await removeAdministrator(session, await previewLeaving(session, keyOfDora(pi)));
+      assert.equal(keyOfDora(pi), "");
+    },
+  },
+  {
+    name: "Olivia",
+    maker: olivia,
+    reset: (as: (key: Key) => Session) => nameOwner(as(recovery), as(newKey()), "Olivia"),
+    leave: (pi: MemoryPi) => asOwner(pi, "Ana"),
+  },
+];
+
+for (const { name, maker, reset, leave } of RESETS) {
+  for (const then of ["repeated", "given up"]) {
+    test(`${name}'s links and codes end with her, wherever a new password broke off and was ${then}`, async (context) => {
+      // The fourth write is the last one.
+      for (const writes of [1, 2, 3]) {
+        const { office, lab, hall, agreed } = await setUp(context);
+        const code = newCode();
+        const rui = await makeLink(sessionOf(maker, lab), link("Rui"));
+        await change(sessionOf(maker, lab), [code.change, visitors("none")]);
+        await change(sessionOf(rui, lab), [target(19)]);
+
+        await assert.rejects(reset(breakingAfter(writes, lab), lab), /no connection/);
+        assert.equal(linksOf(lab).length, 1);
+        if (then === "repeated") {
+          await reset((key) => sessionOf(key, lab), lab);
+          assert.deepEqual(linksOf(lab), [`Rui by ${name}`]);
+          assert.equal(listedAdministrators(lab.context.replica).length, 2);
+        }
+
+        await leave(lab);
+        await office.run(SPREAD_MS);
+        assert.deepEqual(linksOf(hall), []);
+        assert.ok(revokedCodes(hall.context.replica).has(code.key));
+        assert.deepEqual([agreed(VISITORS), agreed(TARGET)], [{ value: "none" }, target(19).value]);
+      }
+    });
+  }
+}
+
+test("a Pi that is cut off is named, because her changes through it end with her", async (context) => {
+  const { office, lab, hall, agreed } = await setUp(context);
+  const session = sessionOf(olivia, lab);
+  await change(session, [target(23)]);
+  await office.run(SPREAD_MS);
+  assert.equal(await fetchContactWarning(session, "en"), "");
+
+  const heal = office.cut([lab], [hall]);
+  await change(sessionOf(dora, hall), [target(16)]);
+  await office.run(60_000);
+  assert.match(await fetchContactWarning(session, "en"), /out of contact: hall-pi\. .*heater/);
+  assert.match(await fetchContactWarning(session, "pt"), /sem contacto: hall-pi\./);
+
+  await removeAdministrator(session, await previewLeaving(session, dora.id));
+  heal();
+  await office.run(120_000);
+  assert.equal(await fetchContactWarning(session, "en"), "");
+  assert.deepEqual(agreed(TARGET), target(23).value);
+});
+
+test("deleting a link and limiting visitors need that warning too", () => {
+  const changes = [{ key: "link/rui" }, visitors("view"), visitors("use"), { key: VISITORS }];
+  assert.deepEqual(
+    changes.map((one) => endsAccess([one])),
+    [true, true, false, false],
+  );
 });
 
 test("what her links set stays when the Pis free the rows of former keys", async (context) => {

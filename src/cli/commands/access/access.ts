@@ -23,6 +23,7 @@ import { roomTitles } from "../../room-names.ts";
 import { shownKey } from "../../signing.ts";
 import { type LeavingOptions, listText, lostText, removePerson } from "./leaving.ts";
 import { newPassword } from "./new-password.ts";
+import { confirmOutOfContact } from "./out-of-contact.ts";
 
 export const OWN_PASSWORD = [
   "--password",
@@ -141,6 +142,7 @@ async function remove(cli: Cli, text: string, options: LeavingOptions): Promise<
     throw new ExitError(EXIT.usage, `"${name}" is a link: leave out --keep and --dry-run`);
   }
 
+  await confirmOutOfContact(cli);
   const lost = await removeLink(session, key);
   cli.report(
     { name, key, lost },
@@ -151,6 +153,8 @@ async function remove(cli: Cli, text: string, options: LeavingOptions): Promise<
 async function password(cli: Cli, text: string, options: { password?: true }): Promise<void> {
   const session = await cli.api.session();
   const { name, key: old } = await find(cli, text);
+  await confirmOutOfContact(cli);
+
   const whose = options.password ? "own" : "proposed";
   const { key, proposed } = await newPassword(session.office, name, whose);
   const others = await replaceKey(session, old, key);
@@ -183,8 +187,10 @@ async function log(cli: Cli): Promise<void> {
 async function find(cli: Cli, text: string) {
   const links = await cli.api.get("/v1/links", v.array(linkSchema));
   const { owner, administrators } = await cli.api.access();
+  // After an interrupted new password she is listed twice, and either key stands for her.
+  const people = new Map(administrators.map((one) => [personKey(one.name), one]));
   const found = [
-    ...administrators.map((one) => ({ ...one, kind: "administrator" })),
+    ...[...people.values()].map((one) => ({ ...one, kind: "administrator" })),
     ...links.map((one) => ({ ...one, kind: "link" })),
   ].filter(
     ({ name, key }) => personKey(name) === personKey(text) || [key, shortId(key)].includes(text),

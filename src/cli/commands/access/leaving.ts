@@ -13,8 +13,8 @@ import type { Person } from "#feature/writers";
 import { deviceSchema } from "#office/devices/schemas";
 import { personKey } from "#office/network/shared/person-name";
 import type { Cli } from "../../cli.ts";
-import { hasKeyboard, readLine } from "../../prompt.ts";
 import { roomNames } from "../../room-names.ts";
+import { confirm, warnOutOfContact } from "./out-of-contact.ts";
 
 export interface LeavingOptions {
   readonly keep?: readonly string[];
@@ -62,13 +62,15 @@ export async function removePerson(
     section(`Change these secrets, which ${name} may know:`, await secretNames(cli, leaving)) +
     `If ${name} can log in to a Pi with ssh, end that too.\n`;
   const facts = { name, key, pis, secrets: leaving.secrets };
+
+  await warnOutOfContact(cli);
   if (options.dryRun) {
     const links = linksDocument({ endedLinks, keptLinks });
     return cli.report({ ...facts, ...links, is_removed: false }, preview + secrets);
   }
 
   if (!cli.json) cli.stdout(preview);
-  if (hasKeyboard() && !cli.json) await confirm(name);
+  await confirm(cli, `Remove ${name}?`);
   const { left, successor } = await remove({ ...leaving, keep });
 
   const { administrators, endedCodes, lost } = left;
@@ -99,11 +101,6 @@ export function lostText(keys: readonly string[]): string {
 /** The list that was just signed. */
 export function listText(others: readonly Person[]): string {
   return `Administrators: ${["the owner", ...others.map(({ name }) => name)].join(", ")}\n`;
-}
-
-async function confirm(name: string): Promise<void> {
-  const answer = await readLine(`Remove ${visibleText(name)}? (y/n)`, "shown");
-  if (!/^y(es)?$/i.test(answer.trim())) throw new ExitError(EXIT.failed, "nothing was changed");
 }
 
 /** The key of the one link or Pi of hers that has a name or an id. */

@@ -13,6 +13,7 @@ import { readLine } from "../../prompt.ts";
 import { OWN_PASSWORD, passwordText } from "./access.ts";
 import { listText, lostText, removePerson } from "./leaving.ts";
 import { newPassword } from "./new-password.ts";
+import { confirmOutOfContact } from "./out-of-contact.ts";
 
 const IN_THE_SAFE = "The recovery key belongs in the firm's safe: a copy works for ever.\n";
 
@@ -95,6 +96,7 @@ async function newOwner(
     }));
   }
 
+  if (former !== null) await confirmOutOfContact({ ...cli, api });
   const { administrators, lost } = await handOver();
   cli.report(document, text + listText(administrators) + lostText(lost));
 }

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { deviceToEdit, settingEdits } from "#api/client/edits";
+import { endsAccess } from "#api/client/out-of-contact";
 import type { Change } from "#base/change";
 import { EXIT, ExitError } from "#base/exit";
 import { parseNodeId } from "#base/id";
@@ -46,6 +47,7 @@ import { modeChange } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { showChanges } from "../../signing.ts";
+import { confirmOutOfContact } from "../access/out-of-contact.ts";
 import { type Named, piName, pisOf, settingsOf, unknown } from "../devices/named.ts";
 import { allThermostats } from "./thermostat.ts";
 
@@ -201,6 +203,7 @@ const isBuiltOn = ({ builtOn }: Change) => builtOn !== undefined;
 /** Stores changes of settings in one request, because they can depend on each other. */
 export async function changeSettings(cli: Cli, changes: readonly Change[], now: SettingsDocument) {
   if (changes.length === 0) return;
+  if (endsAccess(changes)) await confirmOutOfContact(cli);
 
   const all = await keepingVisitorsData(changes, now.values, (path) => cli.api.raw(path));
   const ofVisitors = all.filter((one) => !changes.includes(one));

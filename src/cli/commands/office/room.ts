@@ -1,4 +1,5 @@
 import { roomAddition, roomDeletion, roomEdit } from "#api/client/edits";
+import { endsAccess } from "#api/client/out-of-contact";
 import { EXIT, ExitError } from "#base/exit";
 import { calendarChange } from "#office/calendars/changes";
 import { feedCheckSchema } from "#office/calendars/schemas";
@@ -7,6 +8,7 @@ import type { Cli } from "../../cli.ts";
 import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";
 import { showAndSign, shownKey } from "../../signing.ts";
+import { confirmOutOfContact } from "../access/out-of-contact.ts";
 
 export interface RoomOptions {
   readonly add?: true;
@@ -27,6 +29,7 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
       throw new ExitError(EXIT.usage, "use --delete without other changes");
     }
     const { room: deleted, changes } = await roomDeletion(await cli.api.session(), text);
+    if (endsAccess(changes)) await confirmOutOfContact(cli);
     await showAndSign(cli, changes);
     return cli.report({ room: deleted }, `Deleted the room "${text}". Its history stays.\n`);
   }
