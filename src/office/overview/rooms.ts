@@ -7,12 +7,14 @@ import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
-/** The facts that later features know about a room. It runs for each room in each answer. */
-function factsOf(room: RoomView, { use, replica }: FeatureContext) {
-  return {
-    calendar: use(calendarsFeature).stateOf(room),
-    followedTargets: followedTargets(replica, use(settingsFeature).now.advice, room),
-  } satisfies Partial<RoomView>;
+/** Returns a function that gives the facts of later features. It runs often: keep it cheap. */
+function factsIn({ use, replica }: FeatureContext): (room: RoomView) => Partial<RoomView> {
+  const calendars = use(calendarsFeature);
+  const rules = use(settingsFeature).now.advice;
+  return (room) => ({
+    calendar: calendars.stateOf(room),
+    followedTargets: followedTargets(replica, rules, room),
+  });
 }
 
 /** The rooms as people see them, with the facts of all features. */
@@ -26,20 +28,25 @@ export class RoomOverview {
   list(): readonly RoomView[] {
     const { use } = this.context;
     const advised = use(controlFeature).advice.addTo(use(roomsFeature).list());
-    return advised.map((room) => this.complete(room));
+    const factsOf = factsIn(this.context);
+    return advised.map((room) => this.complete(room, factsOf(room)));
   }
 
-  private complete(room: RoomView): RoomView {
-    const facts = factsOf(room, this.context);
-    const names = Object.keys(facts) as (keyof typeof facts)[];
+  private complete(room: RoomView, facts: Partial<RoomView>): RoomView {
     const known = this.completed.get(room);
-    if (known && names.every((name) => isSameFact(known[name], facts[name]))) return known;
+    if (known && hasFacts(known, facts)) return known;
 
     // Two spreads would give each room a hidden class of its own on Node 20, which is slow.
     const view = Object.assign(facts, room);
     this.completed.set(room, view);
     return view;
   }
+}
+
+function hasFacts(room: RoomView, facts: Partial<RoomView>): boolean {
+  let name: keyof RoomView;
+  for (name in facts) if (!isSameFact(room[name], facts[name])) return false;
+  return true;
 }
 
 /** Lists are compared item by item, and objects by identity. */
