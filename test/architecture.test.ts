@@ -173,6 +173,27 @@ function rawWrites(all: readonly Source[]): readonly string[] {
     .map(({ path }) => path);
 }
 
+/** The names that a file gives to other features or their parts, by `use` or by their type. */
+function namesOfFeatures(text: string): readonly string[] {
+  const wordsIn = (pattern: RegExp) =>
+    [...text.matchAll(pattern)].flatMap(([, found = ""]) => found.match(/\w+/g) ?? []);
+  const types = wordsIn(/import (?:type )?\{([^}]*)\} from "[^"]*\w\/feature(?:\.ts)?"/g);
+  return [
+    ...wordsIn(/(\w+|\{[^{}]*\}) = [\w.]*use\(\w+Feature\)[\w.]*;/g),
+    ...types.flatMap((type) => wordsIn(new RegExp(`(\\w+): ${type}\\b`, "g"))),
+  ];
+}
+
+/** The places that set a field of another feature, or add a function to one of its lists. */
+function hooks(all: readonly Source[]): readonly string[] {
+  const change = /(?:\.\w+)+(?: (?:\?\?|\|\|)?= |\.(?:push|add)\(\s*\([^()]*\) =>)/.source;
+  return all.flatMap(({ path, text }) => {
+    const feature = `(?:${["use\\(\\w+Feature\\)", ...namesOfFeatures(text)].join("|")})`;
+    const pattern = new RegExp(`\\b${feature}${change}|Object\\.assign\\(${feature}[.,]`, "g");
+    return (text.match(pattern) ?? []).map((found) => `${path}: ${found}`);
+  });
+}
+
 function untidy(all: readonly Source[]): readonly string[] {
   return all.flatMap(({ path, text }) => {
     const lines = text.split("\n");
@@ -267,6 +288,7 @@ test("no folder has much more than 20 source files", () => {
 });
 
 test("the core is pure", () => assert.deepEqual(impurities(sources()), []));
+test("no feature assigns to another", () => assert.deepEqual(hooks(sources()), []));
 test("only tables write entries", () => assert.deepEqual(rawWrites(sources()), []));
 test("files follow the rules of style", () => assert.deepEqual(untidy(sources()), []));
 test("no import goes in a circle", () => assert.deepEqual(cycle(sources()), []));
@@ -294,6 +316,14 @@ test("each rule finds what it is for", () => {
   assert.equal(untidy(bad("src/api/utils.ts", "const a: any = 1; // TODO")).length, 2);
   assert.equal(untidy(bad("src/dashboard/a.tsx", "<A {...{ a, b }} />")).length, 1);
   assert.equal(rawWrites(bad("src/office/a.ts", "this.context.mesh.write(key)")).length, 1);
+  for (const text of [
+    "use(roomsFeature).calendarOf = f;",
+    "const { targets } = context.use(roomsFeature); targets.inForce = f;",
+    "this.all = use(devicesFeature); this.all.sources.push((id) => id);",
+    'import type { Rooms } from "#office/rooms/feature"; (all: Rooms) => { all.list = f; }',
+  ]) {
+    assert.equal(hooks(bad("src/office/a/a.ts", text)).length, 1, text);
+  }
   const ring = [
     { path: "src/a/a.js", text: 'import { b } from "./b.js"' },
     { path: "src/a/b.js", text: 'import { a } from "./a.js"' },
