@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { english } from "#dashboard/texts/english";
 import { serveFake } from "../support/api-harness.ts";
 import { card, launch, openView, PHONE, skip, waitForText } from "./chromium.ts";
 import { wavyChart } from "./fake-history.ts";
@@ -35,7 +34,7 @@ test("the report sorts, prints in light colours, and says when it is empty", {
   const { page, problems } = await openPage(browser, context, port, { colorScheme: "dark" });
   const report = fakeReport(6);
   await serveReports(page, [report, { ...report, office: { ...report.office, data: 0 } }]);
-  await openView(page, english.tabs.report);
+  await openView(page, "Report");
   await page.getByText("The air was bad in Room 1 (5 h)").waitFor();
   assert.equal(await page.locator("h2").textContent(), "Weekly report 9 Nov – 15 Nov 2026");
   await page.getByLabel("Sort by").selectOption("Use");

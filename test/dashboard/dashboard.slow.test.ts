@@ -56,6 +56,17 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   assert.deepEqual(problems, []);
 });
 
+test("the page stays English if its language can't be loaded", { skip }, async (context) => {
+  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { page } = await openPage(browser, context, port, { locale: "pt-PT" });
+  await page.getByText("6 de 6 Pis online").waitFor();
+
+  await page.route("**/assets/pt-PT-*", (route) => route.abort());
+  await page.reload();
+
+  await page.getByText("6 of 6 Pis online").waitFor();
+});
+
 test("the files that the first value needs are smaller than 120 kB when compressed", () => {
   const assets = readFileSync(join(staticDir, "index.html"), "utf8").match(/assets\/[^"]+/g) ?? [];
   const sizes = ["index.html", ...assets].map(

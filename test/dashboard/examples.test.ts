@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { english } from "#dashboard/texts/english";
-import { portuguese } from "#dashboard/texts/portuguese";
+import { LANGUAGE_CODES } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
 import { answerQuestion } from "#office/ask/ask";
 import { OFFICE } from "../office/ask/office.ts";
 
 test("the Pi understands each question that the search offers", async () => {
-  for (const question of [...english.askExamples, ...portuguese.askExamples]) {
+  const questions = LANGUAGE_CODES.flatMap((code) =>
+    textsIn(code, "common")("askExamples", { returnObjects: true }),
+  );
+
+  for (const question of questions) {
     assert.notEqual((await answerQuestion(question, OFFICE)).intent, "unknown", question);
   }
 });

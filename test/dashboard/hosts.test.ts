@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { textsIn } from "#base/language/translate";
 import { findHosts, isUnknownDevice, sortedHosts } from "#dashboard/people/hosts";
-import { english } from "#dashboard/texts/english";
 import { host } from "./fake-hosts.ts";
 
 const HOSTS = [
@@ -13,7 +13,7 @@ const HOSTS = [
   host(4),
 ];
 
-const found = (text: string) => findHosts(text, HOSTS, english).map(({ ip }) => ip);
+const found = (text: string) => findHosts(text, HOSTS, textsIn("en", "common")).map(({ ip }) => ip);
 
 test("a host is found by its names, maker and addresses", () => {
   for (const text of ["impressora", "BROTHER andar", " 10.0.0.100 "]) {

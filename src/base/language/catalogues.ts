@@ -16,4 +16,18 @@ export interface Catalogues {
   "thermostat-states": typeof import("../../locales/en/thermostat-states.json");
 
   // Only the page uses these.
+  access: typeof import("../../locales/en/access.json");
+  "add-device": typeof import("../../locales/en/add-device.json");
+  common: typeof import("../../locales/en/common.json");
+  demo: typeof import("../../locales/en/demo.json");
+  devices: typeof import("../../locales/en/devices.json");
+  "history-space": typeof import("../../locales/en/history-space.json");
+  mesh: typeof import("../../locales/en/mesh.json");
+  network: typeof import("../../locales/en/network.json");
+  people: typeof import("../../locales/en/people.json");
+  report: typeof import("../../locales/en/report.json");
+  "room-panel": typeof import("../../locales/en/room-panel.json");
+  settings: typeof import("../../locales/en/settings.json");
+  updates: typeof import("../../locales/en/updates.json");
+  week: typeof import("../../locales/en/week.json");
 }

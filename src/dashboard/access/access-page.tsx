@@ -1,14 +1,13 @@
 import type { RenderableProps } from "preact";
 import { contactWarning } from "#api/client/out-of-contact";
+import type { Catalogues } from "#base/language/catalogues";
 import { useScrollTo } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { forgetLink } from "../connection/own-key.ts";
 import { useUser } from "../connection/user.ts";
 import { Allowed } from "../forms/allowed.tsx";
-import { useAccessTexts } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
-import type { AccessTexts } from "../texts/access-english.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { Administrators } from "./administrators.tsx";
 import { JoinCodes } from "./join-codes.tsx";
 import { Links } from "./links.tsx";
@@ -23,7 +22,7 @@ interface Props {
 
 /** The page for rights in the office, with the log. Its children are the settings for visitors. */
 export function AccessPage({ office, part, children }: RenderableProps<Props>) {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const user = useUser();
   const warning = contactWarning(office.nodes.values(), useLocale().settings.language);
   useScrollTo(part);
@@ -33,8 +32,8 @@ export function AccessPage({ office, part, children }: RenderableProps<Props>) {
     <div class="access">
       {kind === "link" && (
         <p>
-          {words.usesLink(name ?? "")}{" "}
-          <SmallButton onClick={forgetLink}>{words.forgetLink}</SmallButton>
+          {t("usesLink", { name: name ?? "" })}{" "}
+          <SmallButton onClick={forgetLink}>{t("forgetLink")}</SmallButton>
         </p>
       )}
       <Section id="administrators">
@@ -60,12 +59,12 @@ export function AccessPage({ office, part, children }: RenderableProps<Props>) {
   );
 }
 
-function Section({ id, children }: RenderableProps<{ id: keyof AccessTexts["titles"] }>) {
-  const { titles, helps } = useAccessTexts();
+function Section({ id, children }: RenderableProps<{ id: keyof Catalogues["access"]["titles"] }>) {
+  const t = useTexts("access");
   return (
     <section class="panel" aria-labelledby={id}>
-      <h3 id={id}>{titles[id]}</h3>
-      <p class="muted">{helps[id]}</p>
+      <h3 id={id}>{t(`titles.${id}`)}</h3>
+      <p class="muted">{t(`helps.${id}`)}</p>
       {children}
     </section>
   );

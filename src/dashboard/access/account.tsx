@@ -9,25 +9,25 @@ import {
 import { useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { lazy } from "../parts/lazy.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 const SignInDialog = lazy(async () => (await import("./sign-in.tsx")).SignInDialog);
 
 /** The button that signs in or out. */
 export function Account() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const you = useUser()?.you;
   const isIn = you?.kind === "administrator";
   return (
     <p class="account">
       {isIn && (
         <span>
-          <span class="muted">{texts.signedIn} </span>
+          <span class="muted">{t("signedIn")} </span>
           <b>{you.name}</b>
         </span>
       )}
       <SmallButton onClick={isIn ? signOut : askToSignIn}>
-        {isIn ? texts.signOut : texts.signIn}
+        {isIn ? t("signOut") : t("signIn")}
       </SmallButton>
     </p>
   );
@@ -35,7 +35,7 @@ export function Account() {
 
 /** Lies over the page: the dialog that signs in, and the news that a key no longer counts. */
 export function AccessOverlays() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const request = useShared(signInRequest);
   const refused = useShared(refusedKey);
   const close = () => {
@@ -47,7 +47,7 @@ export function AccessOverlays() {
       {request !== undefined && <SignInDialog setupCode={request.setupCode} />}
       {refused !== undefined && (
         <p class="panel refused" role="alert">
-          {texts.refusedKey[refused]} <SmallButton onClick={close}>{texts.close}</SmallButton>
+          {t(`refusedKey.${refused}`)} <SmallButton onClick={close}>{t("close")}</SmallButton>
         </p>
       )}
     </>

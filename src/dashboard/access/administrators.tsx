@@ -4,9 +4,9 @@ import { keyOfPassword } from "#api/client/passwords";
 import { signInRequest } from "../connection/own-key.ts";
 import { administer, failure } from "../connection/requests.ts";
 import type { User } from "../connection/user.ts";
-import { type Fields, Form, useAccessTexts } from "../forms/forms.tsx";
+import { type Fields, Form } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 import { RemoveAdministrator } from "./remove-administrator.tsx";
 
@@ -25,7 +25,7 @@ interface Props {
 
 /** The list of administrators. The owner can change it. */
 export function Administrators({ user: { owner, administrators, you }, warning }: Props) {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const [task, setTask] = useState<Task>();
   const [message, setMessage] = useState("");
   const close = (text = "") => {
@@ -39,10 +39,10 @@ export function Administrators({ user: { owner, administrators, you }, warning }
       <ul class="rows">
         {owner !== null && (
           <li>
-            <b>{owner.name}</b> <span class="tag">{words.owner}</span>
+            <b>{owner.name}</b> <span class="tag">{t("owner")}</span>
             {you.is_owner && (
               <SmallButton onClick={() => signInRequest.set({ for: "password" })}>
-                {words.changePassword}
+                {t("changePassword")}
               </SmallButton>
             )}
           </li>
@@ -50,14 +50,14 @@ export function Administrators({ user: { owner, administrators, you }, warning }
         {administrators.map((person) => (
           <li key={person.key}>
             <b>{person.name}</b>
-            {opener(words.newPassword, { to: "password", person })}
-            {opener(words.remove, { to: "remove", person })}
+            {opener(t("newPassword"), { to: "password", person })}
+            {opener(t("remove"), { to: "remove", person })}
           </li>
         ))}
       </ul>
-      {you.kind === "administrator" && !you.is_owner && <p>{words.askOwner}</p>}
+      {you.kind === "administrator" && !you.is_owner && <p>{t("askOwner")}</p>}
       {task === undefined && <p role="status">{message}</p>}
-      {task === undefined && opener(words.addAdministrator, { to: "password" })}
+      {task === undefined && opener(t("addAdministrator"), { to: "password" })}
       {task?.person && warning && <p class="note poor">{warning}</p>}
       {task?.to === "password" && (
         <PasswordForm key={task.person?.key} person={task.person} close={close} />
@@ -75,9 +75,9 @@ interface FormProps<P> {
 }
 
 function PasswordForm({ person, close }: FormProps<Person | undefined>) {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const submit = async (fields: Fields, onProgress: (done: number) => void) => {
-    if (await isGuessable(fields)) return failure(words.weakPassword);
+    if (await isGuessable(fields)) return failure(t("weakPassword"));
 
     const { username = "", password = "" } = fields;
     return administer(async (session, client) => {
@@ -85,15 +85,15 @@ function PasswordForm({ person, close }: FormProps<Person | undefined>) {
       const key = await keyOfPassword({ office: session.office, name, password }, onProgress);
       if (person === undefined) await client.addAdministrator(session, { name, key: key.id });
       else await replaceKey(session, person.key, key);
-      close(words.canSignIn(name));
+      close(t("canSignIn", { name }));
     });
   };
   return (
-    <Form button={useLocale().texts.save} submit={submit} cancel={() => close()}>
+    <Form button={useLocale().t("save")} submit={submit} cancel={() => close()}>
       <h3>
-        {person === undefined ? words.addAdministrator : `${words.newPassword}: ${person.name}`}
+        {person === undefined ? t("addAdministrator") : `${t("newPassword")}: ${person.name}`}
       </h3>
-      <p>{words.passOn}</p>
+      <p>{t("passOn")}</p>
       {person === undefined ? (
         <NameField />
       ) : (

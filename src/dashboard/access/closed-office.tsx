@@ -1,24 +1,23 @@
 import { useInterval } from "../browser/use-now.ts";
 import { askToSignIn, retryStoredLink } from "../connection/own-key.ts";
 import type { User } from "../connection/user.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** A Pi refuses links until it knows the time, and nobody reloads a wall screen. A guess. */
 const RETRY_LINK_MS = 30_000;
 
 /** Stands in for every view while the user may read nothing. */
 export function ClosedOffice({ user }: { readonly user: User }) {
-  const { texts } = useLocale();
-  const words = texts.closedOffice;
+  const t = useTexts("common");
   useInterval(RETRY_LINK_MS, retryStoredLink);
   return (
     <div class="closed-office">
       <h1>Watercooler</h1>
-      <h2>{words.title}</h2>
-      <p>{words.getLink}</p>
-      {user.you.kind === "stranger" && <p class="muted">{words.otherNetwork}</p>}
+      <h2>{t("closedOffice.title")}</h2>
+      <p>{t("closedOffice.getLink")}</p>
+      {user.you.kind === "stranger" && <p class="muted">{t("closedOffice.otherNetwork")}</p>}
       <button type="button" onClick={askToSignIn}>
-        {words.signIn}
+        {t("closedOffice.signIn")}
       </button>
     </div>
   );

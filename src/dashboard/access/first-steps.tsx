@@ -2,43 +2,44 @@ import { useEffect } from "preact/hooks";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { showsFirstSteps, useUser } from "../connection/user.ts";
-import { QrCode, useAccessTexts } from "../forms/forms.tsx";
+import { QrCode } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { AddPi } from "./join-codes.tsx";
 import { RecoveryKey } from "./recovery-key.tsx";
 
 /** The steps for the owner of a new office. The office's own data ticks them off. */
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
-  const { texts } = useLocale();
-  const words = useAccessTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("access");
   const user = useUser();
   const url = lastingUrl(location.origin, office.self.office_url);
   const steps = [
-    { title: texts.addPi, isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
+    { title: tCommon("addPi"), isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
     {
-      title: words.addSensor,
+      title: t("addSensor"),
       isDone: [...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0),
       content: (
         <p>
-          {words.addSensorHelp} <a href="#/devices">{texts.showConnected}</a>
+          {t("addSensorHelp")} <a href="#/devices">{tCommon("showConnected")}</a>
         </p>
       ),
     },
     {
-      title: words.registerYourPhone,
+      title: t("registerYourPhone"),
       isDone: office.people.size > 0,
       content: (
         <>
           <p>
-            {words.phoneHelp(new URL(url).host)} <a href="#/people/register">{words.isMyPhone}</a>
+            {t("phoneHelp", { host: new URL(url).host })}{" "}
+            <a href="#/people/register">{t("isMyPhone")}</a>
           </p>
           <QrCode text={`${url}/#/people/register`} />
         </>
       ),
     },
     {
-      title: words.saveKey,
+      title: t("saveKey"),
       isDone: user?.recovery_key === "saved",
       content: user && <RecoveryKey user={user} />,
     },
@@ -48,16 +49,16 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   useEffect(() => void (areDone && hide()), [areDone]);
   return (
     <section class="panel first-steps" aria-labelledby="steps-title">
-      <h2 id="steps-title">{words.firstSteps}</h2>
+      <h2 id="steps-title">{t("firstSteps")}</h2>
       {steps.map(({ title, isDone, content }, at) => (
         <details key={at}>
           <summary>
-            {title} {isDone && <b class="state">✓ {texts.done}</b>}
+            {title} {isDone && <b class="state">✓ {tCommon("done")}</b>}
           </summary>
           {content}
         </details>
       ))}
-      <SmallButton onClick={hide}>{words.hideSteps}</SmallButton>
+      <SmallButton onClick={hide}>{t("hideSteps")}</SmallButton>
     </section>
   );
 }

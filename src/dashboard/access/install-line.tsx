@@ -6,9 +6,9 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ownKey } from "../connection/own-key.ts";
 import { documentOf, fetchAs } from "../connection/requests.ts";
 import { originOf } from "../connection/serving-pi.ts";
-import { Copyable, useAccessTexts } from "../forms/forms.tsx";
+import { Copyable } from "../forms/forms.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** The choice that is no Pi: the release if there is one, and otherwise nothing yet. */
 const NO_PI = "";
@@ -26,19 +26,19 @@ interface InstallLineProps {
  * package gets root there, so the page chooses it only in an office of one Pi.
  */
 export function InstallLine({ office, code }: InstallLineProps) {
-  const words = useAccessTexts();
-  const { texts } = useLocale();
+  const t = useTexts("access");
+  const tCommon = useTexts("common");
   // The Pi that has served this page could change any line anyway. One that took over could not.
   const own = useInstaller(location.origin);
   const [wasAlone] = useState(office.nodes.size === 1);
   const [picked, pick] = useState<string>();
-  if (own === "asking") return <p class="muted">{texts.loading}</p>;
+  if (own === "asking") return <p class="muted">{tCommon("loading")}</p>;
 
   const release = own && releaseLine(own, code);
   const id = picked ?? (own && wasAlone && !release ? own.pi : NO_PI);
   const pi = office.nodes.get(id);
   const options: Option<string>[] = [
-    [NO_PI, release ? words.theRelease : words.choosePi],
+    [NO_PI, release ? t("theRelease") : t("choosePi")],
     ...[...office.nodes.values()]
       .filter((one) => one.state === "alive" || one === pi)
       .sort((left, right) => left.name.localeCompare(right.name))
@@ -49,14 +49,14 @@ export function InstallLine({ office, code }: InstallLineProps) {
     <>
       <div class="fields">
         <label>
-          {words.takeFrom}
+          {t("takeFrom")}
           <Select options={options} value={id} choose={pick} />
         </label>
       </div>
       {pi && id === own?.pi && <LineOfPi pi={pi} code={code} installer={own} />}
       {pi && id !== own?.pi && <LineOfOtherPi key={id} pi={pi} code={code} />}
-      {!pi && !release && <p class="muted">{words.chooseTrusted}</p>}
-      {!pi && release && <Line line={release} code={code} note={words.fromRelease} />}
+      {!pi && !release && <p class="muted">{t("chooseTrusted")}</p>}
+      {!pi && release && <Line line={release} code={code} note={t("fromRelease")} />}
     </>
   );
 }
@@ -68,28 +68,28 @@ interface LineOfPiProps {
 
 /** Asks the chosen Pi itself, so that no other Pi has a say in the hash. */
 function LineOfOtherPi({ pi, code }: LineOfPiProps) {
-  const words = useAccessTexts();
-  const { texts } = useLocale();
+  const t = useTexts("access");
+  const tCommon = useTexts("common");
   const installer = useInstaller(originOf(pi));
-  if (installer === "asking") return <p class="muted">{texts.loading}</p>;
+  if (installer === "asking") return <p class="muted">{tCommon("loading")}</p>;
   // Another Pi may have got its address.
-  if (installer?.pi !== pi.id) return <p role="alert">{words.sourceSilent(pi.name)}</p>;
+  if (installer?.pi !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
   return <LineOfPi pi={pi} code={code} installer={installer} />;
 }
 
 function LineOfPi({ pi, code, installer }: LineOfPiProps & { installer: InstallerDocument }) {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const line = packageLine(installer, code);
-  if (line === undefined) return <p>{words.noPackage(pi.name)}</p>;
-  return <Line line={line} code={code} note={words.getsRoot(pi.name)} />;
+  if (line === undefined) return <p>{t("noPackage", { pi: pi.name })}</p>;
+  return <Line line={line} code={code} note={t("getsRoot", { pi: pi.name })} />;
 }
 
 function Line(props: { line: string; code: string | undefined; note: string }) {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   return (
     <>
       <p>{props.note}</p>
-      <p>{props.code === undefined ? words.pasteUpdate : words.pasteLine}</p>
+      <p>{props.code === undefined ? t("pasteUpdate") : t("pasteLine")}</p>
       <Copyable text={props.line} />
     </>
   );

@@ -5,15 +5,8 @@ import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
-import {
-  Choice,
-  Copyable,
-  type Fields,
-  Form,
-  useAccessTexts,
-  useDocument,
-} from "../forms/forms.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { InstallLine } from "./install-line.tsx";
 import { StayingPis } from "./staying-pis.tsx";
 
@@ -24,7 +17,7 @@ const SECRET_BYTES = 16;
 export function AddPiPage({ office }: { readonly office: LiveOffice }) {
   return (
     <section class="panel" aria-labelledby="add-pi-title">
-      <h2 id="add-pi-title">{useLocale().texts.addPi}</h2>
+      <h2 id="add-pi-title">{useLocale().t("addPi")}</h2>
       <AddPi office={office} />
     </section>
   );
@@ -32,7 +25,7 @@ export function AddPiPage({ office }: { readonly office: LiveOffice }) {
 
 /** Makes a join code, shows the line to paste on a new Pi, and then the Pis that arrive. */
 export function AddPi({ office }: { readonly office: LiveOffice }) {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const [code, setCode] = useState("");
   const [known] = useState(office.nodes);
   const arrived = [...office.nodes.values()].filter(({ id }) => !known.has(id));
@@ -46,17 +39,17 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
     });
   if (code === "") {
     return (
-      <Form button={words.createCode} submit={create}>
-        <p class="muted">{words.addPiHelp}</p>
+      <Form button={t("createCode")} submit={create}>
+        <p class="muted">{t("addPiHelp")}</p>
         <Choice
-          label={words.uses}
+          label={t("uses")}
           name="uses"
           options={USES.map((uses) => [`${uses}`, `${uses}`])}
         />
         <Choice
-          label={words.validFor}
+          label={t("validFor")}
           name="days"
-          options={DAYS.map((days) => [`${days}`, words.days(days)])}
+          options={DAYS.map((days) => [`${days}`, t("days", { count: days })])}
         />
       </Form>
     );
@@ -64,13 +57,13 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   return (
     <>
       <InstallLine office={office} code={code} />
-      <p class="muted">{words.installedAlready}</p>
+      <p class="muted">{t("installedAlready")}</p>
       <Copyable text={`sudo watercooler join ${code}`} />
       <div role="status">
-        {arrived.length === 0 && <p class="muted">{words.waitingForPi}</p>}
+        {arrived.length === 0 && <p class="muted">{t("waitingForPi")}</p>}
         {arrived.map(({ id, name }) => (
           <p key={id} class="state">
-            ✓ <a href={piHref(id)}>{name}</a> {words.hasJoined}
+            ✓ <a href={piHref(id)}>{name}</a> {t("hasJoined")}
           </p>
         ))}
       </div>
@@ -80,8 +73,9 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
 
 /** The join codes that were made. The codes themselves are stored nowhere. */
 export function JoinCodes() {
-  const { texts, format } = useLocale();
-  const words = useAccessTexts();
+  const { format } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("access");
   const [asked, setAsked] = useState<{ key: string; members: readonly MemberDocument[] }>();
 
   const revoke = (key: string, members: readonly MemberDocument[], keep: readonly string[]) =>
@@ -89,7 +83,7 @@ export function JoinCodes() {
       const { changes, leftOut } = codeRevocation(members, key, { signer: session.key.id, keep });
       await client.change(session, changes);
       const remaining = await removeLeftOut(leftOut, (part) => client.change(session, part));
-      if (remaining.length > 0) alert(texts.leftOutRemain);
+      if (remaining.length > 0) alert(tCommon("leftOutRemain"));
       setAsked(undefined);
     });
   const begin = async (key: string) => {
@@ -110,15 +104,17 @@ export function JoinCodes() {
           ({ key, uses, used, ends, by, state }) => (
             <li key={key}>
               <span>
-                <b>{words.usedBy(used, uses)}</b>
+                <b>{t("usedBy", { used, uses })}</b>
                 <small>
-                  {state === "open" ? words.until(format.date(ends)) : words.codeStates[state]}
-                  {` · ${words.madeBy(by)}`}
+                  {state === "open"
+                    ? t("until", { date: format.date(ends) })
+                    : t(`codeStates.${state}`)}
+                  {` · ${t("madeBy", { name: by })}`}
                 </small>
-                {used > uses && <small>{words.overused}</small>}
+                {used > uses && <small>{t("overused")}</small>}
               </span>
               {state !== "revoked" && asked?.key !== key && (
-                <Form button={words.revoke} question={words.revokeCode} submit={() => begin(key)} />
+                <Form button={t("revoke")} question={t("revokeCode")} submit={() => begin(key)} />
               )}
             </li>
           ),
@@ -128,12 +124,12 @@ export function JoinCodes() {
         <StayingPis
           key={asked.key}
           dependants={dependantsOf(asked.members, asked.key)}
-          button={words.revoke}
+          button={t("revoke")}
           submit={(keep) => revoke(asked.key, asked.members, keep)}
           cancel={() => setAsked(undefined)}
         />
       ) : (
-        <a href={ADD_PI_HREF}>{texts.addPi}</a>
+        <a href={ADD_PI_HREF}>{tCommon("addPi")}</a>
       )}
     </>
   );

@@ -6,18 +6,12 @@ import type { LinkDocument } from "#office/access/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
-import {
-  Choice,
-  Copyable,
-  type Fields,
-  Form,
-  QrCode,
-  useAccessTexts,
-  useDocument,
-} from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form, QrCode, useDocument } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+
+const ROLES = ["use", "view", "push"] as const;
 
 const DAYS = [30, 1, 7, 365];
 
@@ -29,8 +23,9 @@ interface Props {
 
 /** The links of colleagues, wall screens and scripts, and the form that makes one. */
 export function Links({ office, warning }: Props) {
-  const { texts, format } = useLocale();
-  const words = useAccessTexts();
+  const { format } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("access");
   const links = useDocument<LinkDocument[]>("/v1/links") ?? [];
   const [made, setMade] = useState<{ readonly id: string; readonly url: string }>();
   const [lost, setLost] = useState<readonly string[]>([]);
@@ -52,11 +47,11 @@ export function Links({ office, warning }: Props) {
       });
     });
   const factsOf = ({ role, room, floor, ends, is_ended: isEnded, by }: LinkDocument) => [
-    words.roles[role],
+    t(`roles.${role}`),
     room && roomName(room),
-    floor && texts.floor(floor),
-    ends === null ? words.noEnd : isEnded ? words.ended : words.until(format.date(ends)),
-    words.madeBy(by),
+    floor && tCommon("floor", { floor }),
+    ends === null ? t("noEnd") : isEnded ? t("ended") : t("until", { date: format.date(ends) }),
+    t("madeBy", { name: by }),
   ];
   return (
     <>
@@ -68,13 +63,13 @@ export function Links({ office, warning }: Props) {
               <small>{factsOf(link).filter(Boolean).join(" · ")}</small>
             </span>
             <Form
-              button={words.revoke}
-              question={`${warning}\n\n${words.revokeLink(link.name)}`.trim()}
+              button={t("revoke")}
+              question={`${warning}\n\n${t("revokeLink", { name: link.name })}`.trim()}
               submit={() => administer((session) => removeLink(session, link.key).then(setLost))}
             />
             {link.key === made?.id && (
               <div role="status">
-                <p>{words.shownOnce}</p>
+                <p>{t("shownOnce")}</p>
                 <Copyable text={made.url} />
                 <QrCode text={made.url} />
               </div>
@@ -82,30 +77,36 @@ export function Links({ office, warning }: Props) {
           </li>
         ))}
       </ul>
-      {lost.length > 0 && <p role="status">{words.changesLost(lost.length)}</p>}
+      {lost.length > 0 && <p role="status">{t("changesLost", { count: lost.length })}</p>}
       <details key={made?.id}>
-        <summary class="small">{words.addLink}</summary>
-        <Form button={words.createLink} submit={create}>
+        <summary class="small">{t("addLink")}</summary>
+        <Form button={t("createLink")} submit={create}>
           <label>
-            {words.linkFor}
+            {t("linkFor")}
             <input name="name" maxLength={NAME_LENGTH_MAX} autocomplete="off" required />
           </label>
-          <Choice label={words.role} name="role" options={Object.entries(words.roles)} />
           <Choice
-            label={words.place}
+            label={t("role")}
+            name="role"
+            options={ROLES.map((one) => [one, t(`roles.${one}`)])}
+          />
+          <Choice
+            label={t("place")}
             name="place"
             options={[
-              ["{}", texts.allRooms],
-              ...floors.map((floor) => [JSON.stringify({ floor }), texts.floor(floor)] as const),
+              ["{}", tCommon("allRooms")],
+              ...floors.map(
+                (floor) => [JSON.stringify({ floor }), tCommon("floor", { floor })] as const,
+              ),
               ...rooms.map(({ room }) => [JSON.stringify({ room }), roomName(room)] as const),
             ]}
           />
           <Choice
-            label={words.validFor}
+            label={t("validFor")}
             name="days"
             options={[
-              ...DAYS.map((days) => [`${days}`, words.days(days)] as const),
-              ["", words.noEnd],
+              ...DAYS.map((days) => [`${days}`, t("days", { count: days })] as const),
+              ["", t("noEnd")],
             ]}
           />
         </Form>

@@ -4,19 +4,20 @@ import type { LogDocument } from "#office/access/schemas";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import { useAccessTexts, useDocument } from "../forms/forms.tsx";
+import { useDocument } from "../forms/forms.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 
 const ROWS_AT_ONCE = 20;
 
 /** The log of changes with their authors and Pis, newest first. */
 export function Log({ office }: { readonly office: LiveOffice }) {
   const { format } = useLocale();
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const [count, setCount] = useState(ROWS_AT_ONCE);
   const rows = useSentences(useDocument<LogDocument[]>("/v1/log") ?? [], office) ?? [];
   return (
@@ -27,15 +28,18 @@ export function Log({ office }: { readonly office: LiveOffice }) {
             <span>
               {row.sentence}
               <small>
-                {words.through(`${format.date(row.time)}, ${format.clock(row.time)}`, row.pi_name)}
-                {!row.is_verified && ` · ${words.notVerified}`}
+                {t("through", {
+                  time: `${format.date(row.time)}, ${format.clock(row.time)}`,
+                  pi: row.pi_name,
+                })}
+                {!row.is_verified && ` · ${t("notVerified")}`}
               </small>
             </span>
           </li>
         ))}
       </ul>
       {rows.length > count && (
-        <SmallButton onClick={() => setCount(count + ROWS_AT_ONCE)}>{words.showOlder}</SmallButton>
+        <SmallButton onClick={() => setCount(count + ROWS_AT_ONCE)}>{t("showOlder")}</SmallButton>
       )}
     </>
   );
@@ -74,14 +78,15 @@ export function settingTitle(key: string, texts: SettingsTexts): string {
 }
 
 function valueText(key: string, value: unknown, texts: SettingsTexts): string {
-  if (typeof value === "boolean") return value ? texts.yes : texts.no;
+  if (typeof value === "boolean") return value ? texts.t("yes") : texts.t("no");
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return texts.value({}, key, value).replace(/^([\d.]+)([a-z]+)$/, "$1\u00a0$2");
   }
 
   const parts = Object.entries(value).map(([name, inner]) => {
     const text = name === "room" ? roomName(`${inner}`) : valueText(`${key}.${name}`, inner, texts);
-    return `${texts.words[name] ?? texts.field(`${key}.${name}`, "").title}: ${text}`;
+    const title = optionalText(texts.t, "words", name) ?? texts.field(`${key}.${name}`, "").title;
+    return `${title}: ${text}`;
   });
   return parts.join(" · ");
 }

@@ -15,8 +15,8 @@ import {
   withSession,
 } from "../connection/requests.ts";
 import type { User } from "../connection/user.ts";
-import { type Fields, Form, useAccessTexts } from "../forms/forms.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { type Fields, Form } from "../forms/forms.tsx";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 
 /** A running Pi answers sooner. A guess. */
@@ -32,8 +32,9 @@ interface Props {
  * password were enough, its thief could lock her out.
  */
 export function OwnerPassword({ user, close }: Props) {
-  const { texts, settings } = useLocale();
-  const words = useAccessTexts();
+  const { settings } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("access");
   const canFetchKey = user.you.is_owner && user.recovery_key === "unsaved";
 
   const submit = async (fields: Fields, onProgress: (done: number) => void) => {
@@ -45,10 +46,10 @@ export function OwnerPassword({ user, close }: Props) {
     if (!text.ok) return text;
 
     const seed = recoverySeed(text.document);
-    if (!seed.ok) return failure(words.keyHasTypo);
+    if (!seed.ok) return failure(t("keyHasTypo"));
     const recovery = keyOfSeed(seed.value);
-    if (recovery.id !== user.office) return failure(words.keyOfOtherOffice);
-    if (await isGuessable(fields)) return failure(words.weakPassword);
+    if (recovery.id !== user.office) return failure(t("keyOfOtherOffice"));
+    if (await isGuessable(fields)) return failure(t("weakPassword"));
 
     const office = recovery.id;
     const name = username.trim();
@@ -58,7 +59,7 @@ export function OwnerPassword({ user, close }: Props) {
         // A typo in the name must not hand the office to somebody else.
         const { owner } = (await send("GET", ACCESS_PATH)) as AccessDocument;
         if (owner !== null && personKey(owner.name) !== personKey(name)) {
-          throw new Error(words.ownerIsCalled(owner.name));
+          throw new Error(t("ownerIsCalled", { name: owner.name }));
         }
 
         const warning = await fetchContactWarning({ send }, settings.language);
@@ -84,14 +85,14 @@ export function OwnerPassword({ user, close }: Props) {
   };
 
   return (
-    <Form button={texts.save} submit={submit} cancel={close}>
-      {!user.you.is_owner && <p>{words.askOwner}</p>}
-      <p>{canFetchKey ? words.allStays : `${words.ownerNeedsKey} ${words.allStays}`}</p>
+    <Form button={tCommon("save")} submit={submit} cancel={close}>
+      {!user.you.is_owner && <p>{t("askOwner")}</p>}
+      <p>{canFetchKey ? t("allStays") : `${t("ownerNeedsKey")} ${t("allStays")}`}</p>
       {!canFetchKey && !isSecureContext && (
         <>
-          <p>{words.keyWarning}</p>
+          <p>{t("keyWarning")}</p>
           <p class="copyable">
-            <code>{words.keyCommand}</code>
+            <code>{t("keyCommand")}</code>
           </p>
         </>
       )}
@@ -99,10 +100,10 @@ export function OwnerPassword({ user, close }: Props) {
       {!canFetchKey && (
         <>
           <label>
-            {words.titles["recovery-key"]}
+            {t("titles.recovery-key")}
             <input name="recovery" autocomplete="off" spellcheck={false} required />
           </label>
-          {user.recovery_key === "unsaved" && <p>{words.keyIsOnPi}</p>}
+          {user.recovery_key === "unsaved" && <p>{t("keyIsOnPi")}</p>}
         </>
       )}
       <NewPassword />

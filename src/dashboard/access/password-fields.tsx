@@ -2,15 +2,15 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { PASSWORD_LENGTH_MIN, proposePassword } from "#api/client/passwords";
-import { type Fields, useAccessTexts } from "../forms/forms.tsx";
+import type { Fields } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 export function NameField({ name }: { readonly name?: string | undefined }) {
   return (
     <label>
-      {useLocale().texts.name}
+      {useLocale().t("name")}
       <input
         ref={focusOnOpen}
         name="username"
@@ -26,7 +26,7 @@ export function NameField({ name }: { readonly name?: string | undefined }) {
 
 /** Proposes six words. The field hides its text, so that password managers save it. */
 export function NewPassword() {
-  const words = useAccessTexts();
+  const t = useTexts("access");
   const [proposed, setProposed] = useState("");
   const [typed, setTyped] = useState<string>();
   const [isShown, setShown] = useState(false);
@@ -34,7 +34,7 @@ export function NewPassword() {
   return (
     <>
       <label>
-        {words.newPassword}
+        {t("newPassword")}
         <input
           name="password"
           type="password"
@@ -48,9 +48,9 @@ export function NewPassword() {
       {typed === undefined || isShown ? (
         <code class="secret">{typed ?? proposed}</code>
       ) : (
-        <SmallButton onClick={() => setShown(true)}>{words.showPassword}</SmallButton>
+        <SmallButton onClick={() => setShown(true)}>{t("showPassword")}</SmallButton>
       )}
-      <p class="muted">{words.passwordHelp(PASSWORD_LENGTH_MIN)}</p>
+      <p class="muted">{t("passwordHelp", { length: PASSWORD_LENGTH_MIN })}</p>
     </>
   );
 }

@@ -3,10 +3,10 @@ import { type Leaving, previewLeaving, removeAdministrator } from "#api/client/l
 import { shortId } from "#base/id";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { administer, errorText, type WriteResult } from "../connection/requests.ts";
-import { type Fields, Form, useAccessTexts, useDocument } from "../forms/forms.tsx";
+import { type Fields, Form, useDocument } from "../forms/forms.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { settingTitle } from "./log.tsx";
 
 interface Props {
@@ -17,15 +17,15 @@ interface Props {
 /** Shows what ends with an administrator, lets the owner keep links, and removes her. */
 export function RemoveAdministrator({ person: { name, key }, close }: Props) {
   const locale = useLocale();
-  const { texts } = locale;
-  const words = useAccessTexts();
+  const { t: tCommon } = locale;
+  const t = useTexts("access");
   const devices = useDocument<DeviceDocument[]>("/v1/devices");
   const [found, setFound] = useState<WriteResult<Leaving>>();
   useEffect(() => {
     void administer((session) => previewLeaving(session, key)).then(setFound);
   }, [key]);
-  if (found?.ok === false) return <p role="status">{errorText(found, texts)}</p>;
-  if (found === undefined) return <p role="status">{texts.loading}</p>;
+  if (found?.ok === false) return <p role="status">{errorText(found, tCommon)}</p>;
+  if (found === undefined) return <p role="status">{tCommon("loading")}</p>;
 
   const { links, pis } = found.document;
   const trusted = pis.filter(({ isSuspect }) => !isSuspect).map((one) => one.name);
@@ -33,10 +33,11 @@ export function RemoveAdministrator({ person: { name, key }, close }: Props) {
   const secrets = found.document.secrets.map((secret) => {
     const [table, id = ""] = secret.split("/");
     if (table === "setting") return settingTitle(id, settingsTexts(locale));
-    if (table === "calendar") return words.calendarOf(roomName(id));
-    return words.passwordOf(devices?.find((one) => one.id === id)?.name ?? id);
+    if (table === "calendar") return t("calendarOf", { room: roomName(id) });
+    return t("passwordOf", { device: devices?.find((one) => one.id === id)?.name ?? id });
   });
-  const changeSecrets = secrets.length > 0 && words.changeSecrets(name, secrets.join("; "));
+  const changeSecrets =
+    secrets.length > 0 && t("changeSecrets", { name, secrets: secrets.join("; ") });
 
   const submit = (kept: Fields) =>
     administer(async (session) => {
@@ -46,23 +47,24 @@ export function RemoveAdministrator({ person: { name, key }, close }: Props) {
         Object.keys(kept),
       );
       const sentences = [
-        words.isRemoved(name),
-        endedLinks.length > 0 && words.linksStopped(endedLinks.map((one) => one.name).join(", ")),
-        lost.length > 0 && words.changesLost(lost.length),
+        t("isRemoved", { name }),
+        endedLinks.length > 0 &&
+          t("linksStopped", { links: endedLinks.map((one) => one.name).join(", ") }),
+        lost.length > 0 && t("changesLost", { count: lost.length }),
         changeSecrets,
-        words.endSsh(name),
+        t("endSsh", { name }),
       ];
       close(sentences.filter(Boolean).join(" "));
     });
   return (
-    <Form button={`${words.remove} ${name}`} submit={submit} cancel={() => close()}>
-      <p>{words.whatStays(name)}</p>
-      {links.length > 0 && <p>{words.linksStop(name)}</p>}
+    <Form button={`${t("remove")} ${name}`} submit={submit} cancel={() => close()}>
+      <p>{t("whatStays", { name })}</p>
+      {links.length > 0 && <p>{t("linksStop", { name })}</p>}
       {links.map((link) => (
-        <Keep key={link.key} id={link.key} text={`${link.name} · ${words.roles[link.role]}`} />
+        <Keep key={link.key} id={link.key} text={`${link.name} · ${t(`roles.${link.role}`)}`} />
       ))}
-      {trusted.length > 0 && <p>{words.addedPis(name, trusted.join(", "))}</p>}
-      {suspect.length > 0 && <p>{words.suspectPis}</p>}
+      {trusted.length > 0 && <p>{t("addedPis", { name, pis: trusted.join(", ") })}</p>}
+      {suspect.length > 0 && <p>{t("suspectPis")}</p>}
       {suspect.map((pi) => (
         <Keep key={pi.id} id={pi.id} text={`${pi.name} · ${shortId(pi.id)}`} />
       ))}

@@ -19,9 +19,9 @@ import {
 } from "../connection/requests.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 import { RETRY_MS, showsFirstSteps, useUser } from "../connection/user.ts";
-import { type Fields, Form, useAccessTexts } from "../forms/forms.tsx";
+import { type Fields, Form } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { OwnerPassword } from "./owner-password.tsx";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 
@@ -32,8 +32,8 @@ const ATTEMPTS_MAX = 4;
  * new password, and tells the others how to get one.
  */
 export function SignInDialog({ setupCode }: { readonly setupCode: string | undefined }) {
-  const { texts } = useLocale();
-  const words = useAccessTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("access");
   const user = useUser();
   const dialog = useRef<HTMLDialogElement>(null);
   const [demo, setDemo] = useState<DemoDocument>();
@@ -48,7 +48,7 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
   const code = user?.has_owner ? undefined : setupCode;
 
   const submit = async (fields: Fields, onProgress: (done: number) => void) => {
-    if (code !== undefined && (await isGuessable(fields))) return failure(words.weakPassword);
+    if (code !== undefined && (await isGuessable(fields))) return failure(t("weakPassword"));
 
     const { username = "", password = "" } = fields;
     const name = username.trim();
@@ -63,10 +63,10 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
           (path, options) => fetchAs(undefined, path, options),
         ),
       );
-      if (!named.ok) return named.status === NOT_ALLOWED ? failure(words.wrongCode) : named;
+      if (!named.ok) return named.status === NOT_ALLOWED ? failure(t("wrongCode")) : named;
     }
     const result = await answered(() => resultOf(fetchAs(secret, ACCESS_PATH, { method: "GET" })));
-    if (!result.ok) return result.status === UNKNOWN_KEY ? failure(words.wrongPassword) : result;
+    if (!result.ok) return result.status === UNKNOWN_KEY ? failure(t("wrongPassword")) : result;
     const { you, recovery_key: recoveryKey } = result.document as AccessDocument;
     if (you.is_owner && recoveryKey === "unsaved") showsFirstSteps.set(true);
     ownKey.set({ of: "administrator", secret, office });
@@ -76,26 +76,26 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
     return result;
   };
 
-  const title = code === undefined ? texts.signIn : words.setupTitle;
+  const title = code === undefined ? tCommon("signIn") : t("setupTitle");
   const help =
-    code !== undefined ? words.setupHelp : user?.has_owner ? words.signInHelp : words.noOwner;
+    code !== undefined ? t("setupHelp") : user?.has_owner ? t("signInHelp") : t("noOwner");
   return (
     <dialog ref={dialog} class="panel" aria-labelledby="sign-in-title" onClose={close}>
-      <h2 id="sign-in-title">{wantsNewPassword ? words.getNewPassword : title}</h2>
-      {user === undefined && <p>{texts.loading}</p>}
+      <h2 id="sign-in-title">{wantsNewPassword ? t("getNewPassword") : title}</h2>
+      {user === undefined && <p>{tCommon("loading")}</p>}
       {user !== undefined && wantsNewPassword && <OwnerPassword user={user} close={close} />}
       {user !== undefined && !wantsNewPassword && (
         <Form
-          button={code === undefined ? texts.signIn : words.setUp}
+          button={code === undefined ? tCommon("signIn") : t("setUp")}
           submit={submit}
           cancel={close}
         >
-          <p class="muted">{demo === undefined ? help : words.demoHelp}</p>
+          <p class="muted">{demo === undefined ? help : t("demoHelp")}</p>
           <NameField name={demo?.administrator.name} />
           {code === undefined ? <Password given={demo?.administrator.password} /> : <NewPassword />}
           {user.has_owner && (
             <p>
-              <SmallButton onClick={() => setWantsNewPassword(true)}>{words.forgot}</SmallButton>
+              <SmallButton onClick={() => setWantsNewPassword(true)}>{t("forgot")}</SmallButton>
             </p>
           )}
         </Form>
@@ -127,9 +127,10 @@ function close(): void {
 }
 
 function Password({ given }: { readonly given: string | undefined }) {
+  const t = useTexts("access");
   return (
     <label>
-      {useAccessTexts().password}
+      {t("password")}
       <input
         name="password"
         type="password"

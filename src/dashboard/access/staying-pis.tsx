@@ -1,7 +1,8 @@
 import { shortId } from "#base/id";
 import type { Dependants } from "#trust/members/changes";
 import type { WriteResult } from "../connection/requests.ts";
-import { Form, useAccessTexts } from "../forms/forms.tsx";
+import { Form } from "../forms/forms.tsx";
+import { useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly dependants: Dependants;
@@ -14,11 +15,11 @@ interface Props {
 /** Asks which Pis stay when the Pi or the join code ends that let them in. */
 export function StayingPis({ dependants, button, submit, cancel }: Props) {
   const { pis, unseen, isSuspect } = dependants;
-  const words = useAccessTexts();
+  const t = useTexts("access");
   return (
     <Form button={button} submit={(fields) => submit(Object.keys(fields))} cancel={cancel}>
-      {isSuspect && <p role="alert">{words.overused}</p>}
-      {pis.length > 0 && <p>{words.whichStay}</p>}
+      {isSuspect && <p role="alert">{t("overused")}</p>}
+      {pis.length > 0 && <p>{t("whichStay")}</p>}
       {pis.map(({ id, name }) => (
         <label key={id} class="tick" title={id}>
           <input type="checkbox" name={id} defaultChecked={!isSuspect} />
@@ -27,7 +28,9 @@ export function StayingPis({ dependants, button, submit, cancel }: Props) {
           </span>
         </label>
       ))}
-      {unseen.length > 0 && <p>{words.unseenGo(unseen.map(({ id }) => shortId(id)).join(", "))}</p>}
+      {unseen.length > 0 && (
+        <p>{t("unseenGo", { ids: unseen.map(({ id }) => shortId(id)).join(", ") })}</p>
+      )}
     </Form>
   );
 }

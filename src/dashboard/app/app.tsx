@@ -51,7 +51,7 @@ const LARGE_OFFICE_ROOMS = 40;
 export function App() {
   const { office: liveOffice, connection, events } = useOffice();
   const { locale, office } = useLocaleFor(liveOffice);
-  const { texts } = locale;
+  const { t } = locale;
   const route = useRoute();
   const visitor = Screen === undefined ? "users" : "everybody";
   const user = useUser();
@@ -79,7 +79,7 @@ export function App() {
   return (
     <LocaleContext.Provider value={locale}>
       <button type="button" class="skip" onClick={() => document.getElementById("main")?.focus()}>
-        {texts.skipToContent}
+        {t("skipToContent")}
       </button>
       <ProblemsContext.Provider value={problems}>
         {!isClosed && <Header office={office} connection={connection} route={route} />}
@@ -93,7 +93,7 @@ export function App() {
           {isClosed ? (
             <ClosedOffice user={user} />
           ) : office === undefined ? (
-            <p class="empty">{connection.state === "lost" ? texts.noDataYet : texts.loading}</p>
+            <p class="empty">{connection.state === "lost" ? t("noDataYet") : t("loading")}</p>
           ) : (
             <View office={office} route={route} />
           )}
@@ -102,18 +102,18 @@ export function App() {
       {Screen === undefined && !isClosed && Boolean(office?.people.size) && <StayRegistered />}
       <AccessOverlays />
       <p class="visually-hidden" aria-live="polite">
-        {events.map(({ name, event }) => texts.nodeEvents[event](name)).join(", ")}
+        {events.map(({ name, event }) => t(`nodeEvents.${event}`, { name })).join(", ")}
       </p>
       {/* These plain links carry no key. */}
       <footer hidden={user?.visitor.role === "none"}>
         <p>
-          {texts.footer(source)}{" "}
+          {t("footer", { name: source })}{" "}
           <a href="/v1/rooms" target="_blank" rel="noreferrer">
-            {texts.rooms}
+            {t("rooms")}
           </a>
           ,{" "}
           <a href="/metrics" target="_blank" rel="noreferrer">
-            {texts.metrics}
+            {t("metrics")}
           </a>
           ,{" "}
           <a href="/openapi.json" target="_blank" rel="noreferrer">

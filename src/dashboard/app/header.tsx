@@ -1,3 +1,4 @@
+import type { Catalogues } from "#base/language/catalogues";
 import { isOfType } from "#base/problems/fault";
 import type { FoundDocument } from "#office/devices/schemas";
 import { Account } from "../access/account.tsx";
@@ -13,8 +14,7 @@ import { ProblemBadge } from "../problems/badge.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { Search, SearchButton } from "../search/search.tsx";
 import { settingsDraft } from "../settings/draft.ts";
-import type { Texts } from "../texts/english.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { SettingsMenu } from "./preferences-menu.tsx";
 
 interface Props {
@@ -23,7 +23,7 @@ interface Props {
   readonly route: PageRoute;
 }
 
-const TABS: readonly { view: keyof Texts["tabs"]; href: string }[] = [
+const TABS: readonly { view: keyof Catalogues["common"]["tabs"]; href: string }[] = [
   { view: "office", href: "#/" },
   { view: "people", href: "#/people" },
   { view: "network", href: "#/network" },
@@ -49,7 +49,7 @@ const NEW_DEVICES_MS = 30_000;
 
 /** The navigation and the state of the connection. */
 export function Header({ office, connection, route }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const nodes = [...(office?.nodes.values() ?? [])];
   const online = nodes.filter(({ state }) => state === "alive").length;
   const cutOff = useProblems().all.find((one) => isOfType(one, "pi-cut-off"));
@@ -62,14 +62,14 @@ export function Header({ office, connection, route }: Props) {
         <h1>
           <a href="#/">Watercooler</a>
         </h1>
-        <nav aria-label={texts.pages}>
+        <nav aria-label={t("pages")}>
           {TABS.map(({ view, href }) => (
             <a key={view} href={href} aria-current={view === tab ? "page" : undefined}>
               <Icon name={view} />
-              <span>{texts.tabs[view]}</span>
+              <span>{t(`tabs.${view}`)}</span>
               {view === "devices" && isAdministrator && <NewDeviceCount />}
               {view === "setup" && hasDraft && (
-                <b class="unsaved" role="img" aria-label={texts.notSaved} />
+                <b class="unsaved" role="img" aria-label={t("notSaved")} />
               )}
             </a>
           ))}
@@ -77,12 +77,12 @@ export function Header({ office, connection, route }: Props) {
         <ProblemBadge />
         {office !== undefined && connection.state === "live" && (
           <a class={`online-count${online < nodes.length ? " warning" : ""}`} href="#/pis">
-            {texts.pisOnline(online, nodes.length)}
+            {t("pisOnline", { online, count: nodes.length })}
           </a>
         )}
         <p class={`connection ${connection.state}`} role="status">
           <span aria-hidden="true">{connection.state === "live" ? "●" : "○"}</span>{" "}
-          {texts.connectionStates[connection.state]}
+          {t(`connectionStates.${connection.state}`)}
         </p>
         {office !== undefined && route.view !== "office" && <SearchButton />}
         {office !== undefined && <Search office={office} />}
@@ -91,7 +91,7 @@ export function Header({ office, connection, route }: Props) {
       </div>
       {connection.state === "live" && cutOff !== undefined && (
         <div class="notice">
-          <p role="alert">{texts.cutOff(cutOff.subject.name)}</p>
+          <p role="alert">{t("cutOff", { name: cutOff.subject.name })}</p>
         </div>
       )}
       {connection.state === "lost" && (
@@ -102,12 +102,12 @@ export function Header({ office, connection, route }: Props) {
 }
 
 function NewDeviceCount() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [found] = usePolled<FoundDocument[]>("/v1/found-devices?look=no", NEW_DEVICES_MS, []);
   const count = found.filter(({ settings }) => settings !== null).length;
   if (count === 0) return null;
   return (
-    <b class="count" role="img" aria-label={texts.newDevices(count)}>
+    <b class="count" role="img" aria-label={t("newDevices", { count })}>
       {count}
     </b>
   );
@@ -119,15 +119,15 @@ interface NoConnectionProps {
 }
 
 function NoConnection({ office, retryAtMs }: NoConnectionProps) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const retry = useTimedText((nowMs) => {
     const waitS = Math.ceil((retryAtMs - nowMs) / 1_000);
-    return waitS > 0 ? texts.retryIn(waitS) : texts.retrying;
+    return waitS > 0 ? t("retryIn", { seconds: waitS }) : t("retrying");
   });
   return (
-    <section class="notice" aria-label={texts.connection}>
+    <section class="notice" aria-label={t("connection")}>
       <p>
-        <b role="alert">{texts.noPiAnswers}</b> {office !== undefined && texts.lastKnownValues}{" "}
+        <b role="alert">{t("noPiAnswers")}</b> {office !== undefined && t("lastKnownValues")}{" "}
         {retry}
       </p>
     </section>

@@ -1,11 +1,11 @@
 // The page's requests. The code that signs is loaded only in a browser that has a key.
 
+import type { TFunction } from "i18next";
 import type { Session } from "#api/client/access";
 import type { ProblemDocument } from "#api/schemas";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { AccessDocument } from "#office/access/schemas";
-import type { Texts } from "../texts/english.ts";
 import { askToSignIn, dropKey, isSignedIn, ownKey } from "./own-key.ts";
 import { apiUrl, piFetch } from "./serving-pi.ts";
 
@@ -234,9 +234,9 @@ export async function resultOf(request: Promise<Response>): Promise<WriteResult>
 }
 
 /** The message to show after a refused write. */
-export function errorText(failed: FailedRequest, texts: Texts): string {
-  if (failed.status === NO_ANSWER) return texts.noAnswer;
-  return needsMore(failed) && !isSignedIn() ? texts.signInFirst : failed.detail;
+export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
+  if (failed.status === NO_ANSWER) return t("noAnswer");
+  return needsMore(failed) && !isSignedIn() ? t("signInFirst") : failed.detail;
 }
 
 /** The document of a reply. Undefined if the Pi refused the request or did not answer. */

@@ -1,3 +1,4 @@
+import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import { OUTPUT_KINDS } from "#base/readings/output";
@@ -17,7 +18,7 @@ import { lazy } from "../parts/lazy.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
-import { type Locale, useLocale } from "../texts/locale.ts";
+import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 
 /** A card has room for this many. The room's own page shows all. */
 const ON_CARD_MAX = 2;
@@ -67,18 +68,19 @@ function withCurrentValue(output: OutputDocument, { readings }: RoomDocument): O
 }
 
 /** The title of an output. A room can have several of one kind. */
-function titleOf({ name, kind }: OutputDocument, all: Outputs, { texts }: Locale): string {
+function titleOf({ name, kind }: OutputDocument, all: Outputs, { t }: Locale): string {
   const isOnly = all.filter((other) => other.kind === kind).length === 1;
-  return kind !== "switch" && isOnly ? texts.outputs[kind] : name;
+  return kind !== "switch" && isOnly ? t(`outputs.${kind}`) : name;
 }
 
 /** The state that the device confirms, else the last command marked as unconfirmed. */
-export function outputLabel(output: OutputDocument, texts: Locale["texts"]): string {
+export function outputLabel(output: OutputDocument, t: TFunction<"common">): string {
   const { state, sent, wanted, kind, problem } = output;
-  if (state === "off" && output.unit_mode && output.unit_mode !== "off") return texts.unitIdle;
-  if (state !== null || wanted === null) return texts.switched(state ?? "unknown", kind);
-  if (sent === null || problem !== undefined) return texts.unconfirmed;
-  return `${texts.switched(sent, kind)}, ${texts.unconfirmed}`;
+  if (state === "off" && output.unit_mode && output.unit_mode !== "off") return t("unitIdle");
+  if (state !== null) return t(`switched.${state}`, { context: kind });
+  if (wanted === null) return t("switched.unknown");
+  if (sent === null || problem !== undefined) return t("unconfirmed");
+  return `${t(`switched.${sent}`, { context: kind })}, ${t("unconfirmed")}`;
 }
 
 interface Wanted {
@@ -102,23 +104,23 @@ async function sendSwitch({ room, output, state, for: span = "" }: Wanted): Prom
 
 /** Carries out a typed command, such as "turn the AC on". Returns a sentence about the result. */
 export async function switchNow(wanted: Wanted, locale: Locale): Promise<string> {
-  const { texts } = locale;
+  const { t } = locale;
   const result = await sendSwitch(wanted);
-  if (!result.ok) return errorText(result, texts);
+  if (!result.ok) return errorText(result, t);
   const output = result.document as OutputDocument;
-  const state = outputLabel(output, texts);
+  const state = outputLabel(output, t);
   return `${roomName(output.room)}, ${output.name}: ${state}. ${reasonOf(output, locale)}`;
 }
 
 function useSwitch({ room, output }: OutputDocument) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [error, setError] = useState("");
   const [isSending, setSending] = useState(false);
   const switchTo = async (state: "on" | "off" | "auto", spanS?: number) => {
     setSending(true);
     const result = await sendSwitch({ room, output, state, for: spanS ? `${spanS}s` : undefined });
     setSending(false);
-    setError(result.ok ? "" : errorText(result, texts));
+    setError(result.ok ? "" : errorText(result, t));
   };
   return { switchTo, isSending, error, close: () => setError("") };
 }
@@ -146,7 +148,7 @@ export function CardOutputs({ outputs, room }: RoomOutputsProps) {
 
 function CardOutput({ output, all }: { readonly output: OutputDocument; readonly all: Outputs }) {
   const locale = useLocale();
-  const { texts } = locale;
+  const { t } = locale;
   const { kind, state, wanted, mode, room } = output;
   const isOn = (state ?? wanted) === "on";
   const { switchTo, isSending, error, close } = useSwitch(output);
@@ -156,14 +158,14 @@ function CardOutput({ output, all }: { readonly output: OutputDocument; readonly
     <>
       <Icon name={kind} />
       <span class={all.length > 1 ? "visually-hidden" : undefined}>{title}</span>{" "}
-      <b>{outputLabel(output, texts)}</b>
+      <b>{outputLabel(output, t)}</b>
     </>
   );
   const look = `output ${kind} ${state ?? "unknown"}`;
   return (
     <>
       {isAllowed && mode === "by-hand" && (
-        <SmallButton onClick={() => void switchTo("auto")}>{texts.undo}</SmallButton>
+        <SmallButton onClick={() => void switchTo("auto")}>{t("undo")}</SmallButton>
       )}
       {isAllowed && wanted !== null ? (
         <button
@@ -188,11 +190,11 @@ function CardOutput({ output, all }: { readonly output: OutputDocument; readonly
 
 /** All outputs of a room on its own page: why they are on or off, and how to switch them. */
 export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const user = useUser();
   const isAllowed = outputs.some(({ room }) => may(user, "switch", room));
   return (
-    <section class="panel outputs" aria-label={texts.outputsTitle}>
+    <section class="panel outputs" aria-label={t("outputsTitle")}>
       <ul>
         {outputs.map((output) => (
           <RoomOutput key={output.output} output={withCurrentValue(output, room)} all={outputs} />
@@ -206,46 +208,47 @@ export function RoomOutputs({ outputs, room }: RoomOutputsProps) {
 
 function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly all: Outputs }) {
   const locale = useLocale();
-  const { texts, format } = locale;
+  const { t, format } = locale;
   const { kind, state, wanted, sent, mode, room, reason, setpoint, unit_mode } = output;
   const setting = [
-    unit_mode && texts.unitModes[unit_mode],
+    unit_mode && t(`unitModes.${unit_mode}`),
     setpoint && format.temperature(setpoint),
   ];
   const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
   const { switchTo, error } = useSwitch(output);
   const title = titleOf(output, all, locale);
   const byHand = WAITS_TO_RUN.includes(reason.type) ? "on" : (wanted ?? "off");
-  const word = (one: typeof state) => (one === null ? "–" : texts.switched(one, kind));
+  const word = (one: typeof state) =>
+    one === null ? "–" : t(`switched.${one}`, { context: kind });
   return (
     <li>
       <p class="output-state">
         <span class={`output ${kind} ${state ?? "unknown"}`}>
-          <Icon name={kind} /> {title} <b>{outputLabel(output, texts)}</b>
+          <Icon name={kind} /> {title} <b>{outputLabel(output, t)}</b>
         </span>
         <span>{reasonOf(output, locale)}</span>
       </p>
       {may(useUser(), "switch", room) && (
         <div class="output-actions">
           {reason.type === "tripped" && (
-            <SmallButton onClick={() => void switchTo("auto")}>{texts.resetTrip}</SmallButton>
+            <SmallButton onClick={() => void switchTo("auto")}>{t("resetTrip")}</SmallButton>
           )}
           {output.is_limited && (
-            <SmallButton onClick={() => void switchTo("auto")}>{texts.endLimit}</SmallButton>
+            <SmallButton onClick={() => void switchTo("auto")}>{t("endLimit")}</SmallButton>
           )}
           <RadioButtons
             title={title}
             options={(["auto", "on", "off"] as const).map((value) => [
               value,
-              texts.switchTo[value],
+              t(`switchTo.${value}`),
             ])}
             selected={mode === "automatic" ? "auto" : byHand}
             onSelect={(value) => void switchTo(value, spanS)}
           />
           <Select
-            aria-label={texts.switchFor}
+            aria-label={t("switchFor")}
             value={spanS}
-            options={SPANS_S.map((value) => [value, texts.forSpan(format.span(value))])}
+            options={SPANS_S.map((value) => [value, t("forSpan", { span: format.span(value) })])}
             choose={(chosenS) => {
               setSpanS(chosenS);
               if (mode === "by-hand") void switchTo(byHand, chosenS);
@@ -255,13 +258,19 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
       )}
       {setpoint !== undefined && (
         <p class="note">
-          {unit_mode === undefined ? texts.valveSetpoint : texts.unitSetting}:{" "}
-          {setting.filter(Boolean).join(", ") || texts.unconfirmed}
-          {setpoint && output.is_shifted && ` (${texts.valveShifted})`}
+          {unit_mode === undefined ? t("valveSetpoint") : t("unitSetting")}:{" "}
+          {setting.filter(Boolean).join(", ") || t("unconfirmed")}
+          {setpoint && output.is_shifted && ` (${t("valveShifted")})`}
         </p>
       )}
       {setpoint === undefined && wanted !== state && (
-        <p class="note">{texts.wantedSentConfirmed(word(wanted), word(sent), word(state))}</p>
+        <p class="note">
+          {t("wantedSentConfirmed", {
+            wanted: word(wanted),
+            sent: word(sent),
+            confirmed: word(state),
+          })}
+        </p>
       )}
       <ProblemNotes problems={useProblems().about("device", output.output)} />
       {error !== "" && (
@@ -269,7 +278,7 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
           {error}
         </p>
       )}
-      <Folded title={texts.lastChanges}>
+      <Folded title={t("lastChanges")}>
         <Receipts output={output} />
       </Folded>
     </li>
@@ -284,7 +293,7 @@ function Receipts({ output: { room, output, kind } }: { readonly output: OutputD
   if (receipts.length === 0) return <p class="muted">–</p>;
   return receipts.map(({ at, state, reason, because }) => (
     <p key={at + state}>
-      {locale.format.clock(at)} <b>{locale.texts.switched(state, kind)}</b>{" "}
+      {locale.format.clock(at)} <b>{locale.t(`switched.${state}`, { context: kind })}</b>{" "}
       {reason ? reasonOf({ reason, wanted: state }, locale) : because}
     </p>
   ));

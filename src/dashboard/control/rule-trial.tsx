@@ -5,7 +5,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import { ruleChange } from "#office/settings/changes";
 import { change, errorText, send } from "../connection/requests.ts";
 import { SecondaryButton, Select, submitting } from "../parts/controls.tsx";
-import { type Locale, useLocale } from "../texts/locale.ts";
+import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 
 const KINDS = ["heating", "cooling", "ventilation"] as const;
 /** A rule for fans to begin with. The limits are guesses. */
@@ -23,7 +23,7 @@ interface Props {
 /** Shows what the thermostat, or a rule for the fan, would have done in the past. */
 export function RuleTrial({ room, outputs }: Props) {
   const locale = useLocale();
-  const { texts, format } = locale;
+  const { t, format } = locale;
   const kinds = KINDS.filter(
     (kind) =>
       outputs.some((output) => output.kind === kind) &&
@@ -55,30 +55,30 @@ export function RuleTrial({ room, outputs }: Props) {
       ? send("POST", "/v1/rules/try", { room: room.room, rule })
       : send("POST", `/v1/thermostats/${room.room}/try`, proposed));
     setTrial(result.ok ? (result.document as RuleTrialDocument) : undefined);
-    if (!result.ok) setMessage(errorText(result, texts));
+    if (!result.ok) setMessage(errorText(result, t));
   };
   const useIt = async () => {
     const result = await change([ruleChange(itemName(Date.now(), Math.random()), rule)]);
-    setMessage(result.ok ? texts.ruleUsed : errorText(result, texts));
+    setMessage(result.ok ? t("ruleUsed") : errorText(result, t));
   };
   return (
     <details class="rule-trial">
-      <summary class="small">{texts.tryRule}</summary>
+      <summary class="small">{t("tryRule")}</summary>
       <form onSubmit={submitting(tryIt)}>
         <Select
-          aria-label={texts.outputsTitle}
+          aria-label={t("outputsTitle")}
           value={chosen}
-          options={kinds.map((one) => [one, texts.outputs[one]])}
+          options={kinds.map((one) => [one, t(`outputs.${one}`)])}
           choose={setChosen}
         />
         {(isRule ? (["above"] as const) : (["usual", "saving"] as const)).map((name) => (
           <label key={name}>
-            {texts.trialFields[name]}{" "}
+            {t(`trialFields.${name}`)}{" "}
             <input
               type="number"
               step="any"
               required={isRule}
-              placeholder={isRule ? "" : texts.asNow}
+              placeholder={isRule ? "" : t("asNow")}
               value={numbers[name]}
               onInput={(event) => setNumbers({ ...numbers, [name]: event.currentTarget.value })}
             />{" "}
@@ -92,19 +92,17 @@ export function RuleTrial({ room, outputs }: Props) {
               checked={isOccupied}
               onChange={(event) => setOccupied(event.currentTarget.checked)}
             />{" "}
-            {texts.onlyOccupied}
+            {t("onlyOccupied")}
           </label>
         )}
-        <button type="submit">{texts.tryNow}</button>
+        <button type="submit">{t("tryNow")}</button>
       </form>
       {trial !== undefined && (
         <>
           <p role="status">{resultText(trial, locale)}</p>
           <TrialChart trial={trial} />
-          <p class="note">{texts.trialNote}</p>
-          {isRule && (
-            <SecondaryButton onClick={() => void useIt()}>{texts.useRule}</SecondaryButton>
-          )}
+          <p class="note">{t("trialNote")}</p>
+          {isRule && <SecondaryButton onClick={() => void useIt()}>{t("useRule")}</SecondaryButton>}
         </>
       )}
       {message !== "" && <p role="status">{message}</p>}
@@ -114,16 +112,22 @@ export function RuleTrial({ room, outputs }: Props) {
 
 function resultText(
   { from, to, on_s: onS, empty_s: emptyS, unknown_s: unknownS }: RuleTrialDocument,
-  { texts }: Locale,
+  { t }: Locale,
 ): string {
   const days = (Date.parse(to) - Date.parse(from)) / 86_400_000 - unknownS / 86_400;
   const hours = (seconds: number) => Math.round(seconds / 3_600);
-  return texts.ruleResult(Math.max(1, Math.round(days)), hours(onS), hours(emptyS ?? 0));
+  const empty = hours(emptyS ?? 0);
+  return t(empty > 0 ? "ruleResultWithEmpty" : "ruleResult", {
+    days: Math.max(1, Math.round(days)),
+    count: hours(onS),
+    empty,
+  });
 }
 
 /** The value as a line, in front of the times at which the rule applied. */
 function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
-  const { format, texts } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const { kind, points: shown } = trial;
   const values = shown.flatMap(([, value]) => value ?? []);
   if (kind === null || values.length < 2) return null;
@@ -152,14 +156,14 @@ function TrialChart({ trial }: { readonly trial: RuleTrialDocument }) {
         viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
         preserveAspectRatio="none"
         role="img"
-        aria-label={`${texts.kinds[kind]}: ${range.join(" – ")}`}
+        aria-label={`${t(`${kind}.title`, { ns: "kinds" })}: ${range.join(" – ")}`}
       >
         <path class="on" d={on} />
         <path class="line" d={line} />
       </svg>
       <figcaption>
         <span>{ends[0]}</span>
-        <span class="trial-key">{texts.ruleApplied}</span>
+        <span class="trial-key">{t("ruleApplied")}</span>
         <span>{ends[1]}</span>
       </figcaption>
     </figure>

@@ -1,16 +1,16 @@
 import type { LiveOffice } from "../connection/office.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { useIsDemo } from "./use-is-demo.ts";
 
 /** Tells a visitor why the demo's office is empty, and what she can try. Real Pis show nothing. */
 export function AfterHours({ office }: { readonly office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const isDemo = useIsDemo();
   if (!isDemo || !isOfficeEmpty(office)) return null;
   return (
     <p class="after-hours">
-      {texts.demoAfterHours(office.self?.time_zone ?? "UTC")}{" "}
-      <a href="#/report/last-week">{texts.demoLastWeek}</a>
+      {t("demoAfterHours", { zone: office.self?.time_zone ?? "UTC" })}{" "}
+      <a href="#/report/last-week">{t("demoLastWeek")}</a>
     </p>
   );
 }

@@ -4,8 +4,8 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import type { PiLink } from "../mesh/mesh-layout.ts";
 import { type DividedMesh, MeshPicture } from "../mesh/mesh-picture.tsx";
+import { useTexts } from "../texts/locale.ts";
 import { Captions } from "./captions.tsx";
-import { useDemoTexts } from "./demo-texts.ts";
 import { Halves } from "./halves.tsx";
 import { type DemoControls, useDemo } from "./use-demo.ts";
 
@@ -28,12 +28,12 @@ function useDividedMesh(
   state: DemoDocument | undefined,
   servingPi: string,
 ): DividedMesh | undefined {
-  const texts = useDemoTexts();
+  const t = useTexts("demo");
   if (!state?.apart) return undefined;
 
   return {
-    title: state.cut ? texts.isCut : texts.isRejoining,
-    help: texts.bothHalves(servingPi),
+    title: state.cut ? t("isCut") : t("isRejoining"),
+    help: t("bothHalves", { pi: servingPi }),
     links: state.links.map(endsOf),
     pis: state.pis.map(({ id, name, power }) => ({
       id,
@@ -48,12 +48,12 @@ function endsOf({ from, to }: DemoDocument["links"][number]): PiLink {
 }
 
 function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
-  const texts = useDemoTexts();
+  const t = useTexts("demo");
   const own = demo.state.pis.find(({ id }) => id === pi.id);
   if (own === undefined) return null;
 
   const { name, power } = own;
-  const text = { on: texts.unplug, starting: texts.starting, off: texts.plugIn }[power];
+  const text = { on: t("unplug"), starting: t("starting"), off: t("plugIn") }[power];
   return (
     <button
       type="button"
@@ -68,15 +68,15 @@ function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
 }
 
 function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string }) {
-  const texts = useDemoTexts();
+  const t = useTexts("demo");
   const { cut, heater } = demo.state;
   return (
     <section class="panel demo-panel" aria-labelledby="demo-title">
-      <h2 id="demo-title">{texts.title}</h2>
+      <h2 id="demo-title">{t("title")}</h2>
       <p class="muted">
-        {hasOnePi(demo) ? texts.lastPi : texts.help} {heater && texts.heaterNow(heater.pi)}{" "}
-        {heater?.has_thermometer === false && texts.withoutThermometer}
-        {cut && heater?.has_thermometer && texts.withThermometer}
+        {t(hasOnePi(demo) ? "lastPi" : "help")} {heater && t("heaterNow", { pi: heater.pi })}{" "}
+        {heater?.has_thermometer === false && t("withoutThermometer")}
+        {cut && heater?.has_thermometer && t("withThermometer")}
       </p>
       <div class="demo-network">
         <button
@@ -84,7 +84,7 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
           class={cut ? undefined : "secondary"}
           onClick={() => demo.ask("POST", cut ? "heal" : "cut")}
         >
-          {cut ? texts.heal : texts.cut}
+          {cut ? t("heal") : t("cut")}
         </button>
         {cut && <Halves demo={demo} />}
       </div>

@@ -1,8 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DemoDocument, DemoEvent } from "#demo/schemas";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
-import { useDemoTexts } from "./demo-texts.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 const CAPTIONS_MAX = 6;
 
@@ -11,7 +10,7 @@ type CaptionEvent = Omit<DemoEvent, "type"> & { readonly type: DemoEvent["type"]
 
 /** The latest events in words, the newest first. `servingPi` is a name. */
 export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: string }) {
-  const texts = useDemoTexts();
+  const t = useTexts("demo");
   const { format } = useLocale();
   // The demo runs on the browser's machine, so both have the same clock.
   const events = [...demo.events, ...useServingEvents(servingPi)]
@@ -22,20 +21,26 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
   const captionOf = ({ type, pi = "", count = 0, after_s = 0, target_c = 0 }: CaptionEvent) => {
     const span = `${format.number(after_s, 1)}\u00a0s`;
     return {
-      serving: texts.serving(pi),
-      unplugged: texts.unplugged(pi),
-      "plugged-in": texts.pluggedIn(pi),
-      cut: texts.wasCut,
-      healed: texts.wasHealed,
-      agreed: texts.agreed(count, span),
-      "halves-agreed": texts.halvesAgreed(span),
-      "target-won": texts.targetWon(roomName(demo.room), format.temperature(target_c)),
-      "heater-left": texts.heaterLeft,
-      "heater-taken": texts.heaterTaken(pi),
+      serving: t("serving", { pi }),
+      unplugged: t("unplugged", { pi }),
+      "plugged-in": t("pluggedIn", { pi }),
+      cut: t("wasCut"),
+      healed: t("wasHealed"),
+      agreed:
+        count === 1
+          ? t("alone", { span })
+          : t(count === 2 ? "bothAgreed" : "agreed", { count, span }),
+      "halves-agreed": t("halvesAgreed", { span }),
+      "target-won": t("targetWon", {
+        room: roomName(demo.room),
+        target: format.temperature(target_c),
+      }),
+      "heater-left": t("heaterLeft"),
+      "heater-taken": t("heaterTaken", { pi }),
     }[type];
   };
   return (
-    <div class="demo-captions" role="log" aria-label={texts.log}>
+    <div class="demo-captions" role="log" aria-label={t("log")}>
       {events.map((event) => (
         <p key={`${event.at} ${event.type} ${event.pi}`} data-event={event.type}>
           {captionOf(event)}

@@ -1,14 +1,14 @@
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { useIsDemo } from "./use-is-demo.ts";
 
 /** On the first page of the demo, leads to the Pis that a visitor can unplug. */
 export function DemoLink() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const isDemo = useIsDemo();
   if (!isDemo) return null;
   return (
     <a class="demo-link" href="#/pis">
-      {texts.tryUnplugging} <span aria-hidden="true">→</span>
+      {t("tryUnplugging")} <span aria-hidden="true">→</span>
     </a>
   );
 }

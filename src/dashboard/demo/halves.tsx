@@ -1,7 +1,6 @@
 import { SecondaryButton } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
-import { useDemoTexts } from "./demo-texts.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import type { DemoControls } from "./use-demo.ts";
 
 /** The targets to choose from in each half. */
@@ -9,16 +8,16 @@ const TARGETS_C = [20, 22, 24] as const;
 
 /** The halves of a cut network, each with the target that its Pis know. */
 export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
-  const texts = useDemoTexts();
+  const t = useTexts("demo");
   const { format } = useLocale();
   const short = (degC: number) => `${format.number(format.toUserUnit("temperature", degC), 0)}°`;
   return (
     <>
-      <p class="demo-task">{texts.chooseTargets(roomName(state.room))}</p>
+      <p class="demo-task">{t("chooseTargets", { room: roomName(state.room) })}</p>
       <ul class="demo-halves">
         {state.halves.map(({ pis, page, target_c: target }, at) => (
           <li key={at}>
-            <h3>{texts.half(at + 1)}</h3>
+            <h3>{t("half", { number: at + 1 })}</h3>
             <p class="half-target">{target === null ? "–" : format.temperature(target)}</p>
             <p class="half-choices">
               {TARGETS_C.map((value) => (
@@ -39,7 +38,7 @@ export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
             </p>
             {page !== null && (
               <a href={page} target="_blank" rel="noreferrer">
-                {texts.openHalf}
+                {t("openHalf")}
               </a>
             )}
           </li>

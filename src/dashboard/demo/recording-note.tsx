@@ -1,11 +1,10 @@
 import type { RecordingDocument } from "#demo/schemas";
-import { useLocale } from "../texts/locale.ts";
-import { useDemoTexts } from "./demo-texts.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** Says that the demo's values are from a file, and that their dates are not the real ones. */
 export function RecordingNote({ recording }: { readonly recording: RecordingDocument }) {
   const { settings } = useLocale();
-  const texts = useDemoTexts();
+  const t = useTexts("demo");
   const { file, shifted_days: days, ends_at: end } = recording;
   const span = Math.abs(days).toLocaleString(settings.language, {
     style: "unit",
@@ -17,5 +16,5 @@ export function RecordingNote({ recording }: { readonly recording: RecordingDocu
     timeStyle: "short",
     hourCycle: "h23",
   });
-  return <p class="recording-note">{texts.recording(file, span, last)}</p>;
+  return <p class="recording-note">{t("recording", { file, span, end: last })}</p>;
 }

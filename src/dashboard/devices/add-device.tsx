@@ -4,10 +4,12 @@ import type { LiveOffice } from "../connection/office.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { focusOnOpen } from "../parts/controls.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
+import { useTexts } from "../texts/locale.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { DEVICE_KINDS, firstSettings, type Way } from "./device-kinds.ts";
 import { FoundDevices } from "./found-devices.tsx";
-import { useAddTexts, useDeviceTexts } from "./use-devices.ts";
+
+const WAYS_WITH_STEPS = ["bluetooth", "zigbee", "wifi", "dongle", "bus"] as const;
 
 type KindName = keyof typeof DEVICE_KINDS;
 const KIND_NAMES = Object.keys(DEVICE_KINDS) as readonly KindName[];
@@ -22,45 +24,47 @@ interface Props {
 
 /** Shows what the Pis have found. For anything else, it asks what it is and how it connects. */
 export function AddDevice({ office, ...answers }: Props) {
-  const words = useAddTexts();
-  const { addDevice, allDevices } = useDeviceTexts();
+  const t = useTexts("add-device");
+  const tDevices = useTexts("devices");
   const room = office.rooms.get(answers.room)?.room;
   const kind = KIND_NAMES.find((one) => one === answers.kind);
   if (kind === undefined) {
     const kinds = KIND_NAMES.map((one) => ({
       href: addDeviceHref({ kind: one, room }),
-      text: words.kinds[one],
+      title: t(`kinds.${one}.title`),
+      help: t(`kinds.${one}.help`),
       icon: DEVICE_KINDS[one].icon,
     }));
     return (
       <div class="add-device">
-        <Title text={addDevice} back={allDevices} href="#/devices" />
+        <Title text={tDevices("addDevice")} back={tDevices("allDevices")} href="#/devices" />
         <FoundDevices office={office} room={room} />
-        <Choices question={words.whichKind} choices={kinds} />
+        <Choices question={t("whichKind")} choices={kinds} />
       </div>
     );
   }
 
   const { ways, ifNotFound = [] } = DEVICE_KINDS[kind];
-  const [title = ""] = words.kinds[kind];
+  const title = t(`kinds.${kind}.title`);
   const href = addDeviceHref({ kind, room });
   const hasChoice = ways.length > 1;
   const way = hasChoice ? [...ways, ...ifNotFound].find((one) => one === answers.way) : ways[0];
   const choiceOf = (one: Way) => ({
     href: addDeviceHref({ kind, way: one, room }),
-    text: words.ways[one],
+    title: t(`ways.${one}.title`),
+    help: t(`ways.${one}.help`),
   });
-  const byHand = <Choices question={words.ifNotFound} choices={ifNotFound.map(choiceOf)} />;
+  const byHand = <Choices question={t("ifNotFound")} choices={ifNotFound.map(choiceOf)} />;
   return (
     <div class="add-device">
       {way !== undefined && hasChoice ? (
-        <Title text={words.ways[way][0] ?? ""} back={title} href={href} />
+        <Title text={t(`ways.${way}.title`)} back={title} href={href} />
       ) : (
-        <Title text={title} back={addDevice} href={addDeviceHref({ room })} />
+        <Title text={title} back={tDevices("addDevice")} href={addDeviceHref({ room })} />
       )}
       {way === undefined ? (
         <>
-          <Choices question={words.whichWay} choices={ways.map(choiceOf)} />
+          <Choices question={t("whichWay")} choices={ways.map(choiceOf)} />
           {ifNotFound.length > 0 && byHand}
         </>
       ) : (
@@ -83,8 +87,8 @@ function Title({ text, back, href }: { text: string; back: string; href: string 
 
 interface Choice {
   readonly href: string;
-  /** A title, and a line about it. */
-  readonly text: readonly string[];
+  readonly title: string;
+  readonly help: string;
   readonly icon?: IconName;
 }
 
@@ -93,12 +97,12 @@ function Choices({ question, choices }: { question: string; choices: readonly Ch
     <section aria-label={question}>
       <h2>{question}</h2>
       <ul class="panel device-choices">
-        {choices.map(({ href, text: [title, line], icon }) => (
+        {choices.map(({ href, title, help, icon }) => (
           <li key={href}>
             <a href={href}>
               {icon && <Icon name={icon} />}
               <span>
-                <b>{title}</b> <span class="muted">{line}</span>
+                <b>{title}</b> <span class="muted">{help}</span>
               </span>
             </a>
           </li>
@@ -116,13 +120,13 @@ interface ConnectProps {
 
 /** The steps after which the Pis find a device, or the form for one that they can't find. */
 function Connect({ office, way, room }: ConnectProps) {
-  const words = useAddTexts();
-  const steps = words.steps[way];
-  if (steps === undefined) {
+  const t = useTexts("add-device");
+  const guided = WAYS_WITH_STEPS.find((one) => one === way);
+  if (guided === undefined) {
     return (
       <Allowed to="administer">
         <div class="panel">
-          <p class="muted">{words.ways[way][1]}</p>
+          <p class="muted">{t(`ways.${way}.help`)}</p>
           <DeviceForm office={office} settings={firstSettings(way)} room={room} />
         </div>
       </Allowed>
@@ -132,11 +136,11 @@ function Connect({ office, way, room }: ConnectProps) {
     <>
       <section class="panel">
         <ol>
-          {steps.map((step) => (
+          {t(`steps.${guided}`, { returnObjects: true }).map((step) => (
             <li key={step}>{step}</li>
           ))}
         </ol>
-        {way === "zigbee" && <a href={setupHref("connections", "mqtt")}>{words.enterBroker}</a>}
+        {way === "zigbee" && <a href={setupHref("connections", "mqtt")}>{t("enterBroker")}</a>}
       </section>
       <FoundDevices office={office} room={room} />
     </>

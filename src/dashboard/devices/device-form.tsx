@@ -1,4 +1,5 @@
 import "../forms/settings-form.css";
+import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { patchBetween, type Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
@@ -14,17 +15,11 @@ import { Form } from "../forms/forms.tsx";
 import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 import { PinChoice } from "./pin-choice.tsx";
 import { placed } from "./room-choice.tsx";
-import {
-  type AllSettings,
-  confirmSettings,
-  type DeviceTexts,
-  SETTINGS_PATH,
-  useAddTexts,
-  useDeviceTexts,
-} from "./use-devices.ts";
+import { type AllSettings, confirmSettings, SETTINGS_PATH } from "./use-devices.ts";
 
 /** These are shown at once, like the required settings. */
 const USUAL =
@@ -50,28 +45,26 @@ interface Props {
 /** Adds a device or changes its settings. The fields follow from the schema of its platform. */
 export function DeviceForm(props: Props) {
   const { office, id, settings, room } = props;
-  const words = useAddTexts();
-  const deviceWords = useDeviceTexts();
+  const tAddDevice = useTexts("add-device");
+  const t = useTexts("devices");
   const locale = useLocale();
   const common = settingsTexts(locale);
-  const titles: Readonly<Record<string, string>> = {
-    ...locale.texts.outputs,
-    ...locale.texts.contacts,
-    ...words.sends,
-    switch: deviceWords.otherKind,
-  };
+  const titleOf = (word: string) =>
+    optionalText(locale.t, "outputs", word) ??
+    optionalText(locale.t, "contacts", word) ??
+    optionalText(tAddDevice, "sends", word) ??
+    (word === "switch" ? t("otherKind") : common.word(word));
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   const values = { ...settings, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
-  if (platform === undefined) return <p class="muted">{common.loading}</p>;
+  if (platform === undefined) return <p class="muted">{common.t("loading")}</p>;
 
   const own = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);
   const pi = office.nodes.get(String(values.pi));
-  const nameOf = (one: unknown) =>
-    office.nodes.get(String(one))?.name ?? titles[String(one)] ?? common.word(one);
+  const nameOf = (one: unknown) => office.nodes.get(String(one))?.name ?? titleOf(String(one));
   const chips = platforms.filter((one) => one.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
   const suggestions = rooms.map(({ name }) => name);
@@ -86,9 +79,12 @@ export function DeviceForm(props: Props) {
   const pathOf = (name: string) => `${platform.name}.${name}`;
   const field: SettingsTexts["field"] = (path, description) => {
     const name = path.slice(path.indexOf(".") + 1);
-    const [title, help = ""] =
-      words.fields[path] ?? words.fields[hasKey && name === "password" ? "key" : name] ?? [];
-    return title === undefined ? common.field(name, description) : { title, help };
+    for (const key of [path.replace(".", "/"), hasKey && name === "password" ? "key" : name]) {
+      const text = (part: string) => optionalText(tAddDevice, `fields.${key}`, part);
+      const title = text("title");
+      if (title !== undefined) return { title, help: text("help") ?? "" };
+    }
+    return common.field(name, description);
   };
 
   const show = (name: string) => {
@@ -126,7 +122,7 @@ export function DeviceForm(props: Props) {
     );
   };
   const submit = async () => {
-    const result = await save(props, edits, deviceWords);
+    const result = await save(props, edits, t);
     if (result.ok) return result;
     const mistake = result.errors?.find(({ place }) => place[0] === "device");
     const name = mistake?.place[2] ?? "";
@@ -134,7 +130,7 @@ export function DeviceForm(props: Props) {
     const control = document.getElementById(`setting-${pathOf(name)}`);
     control?.closest("details")?.setAttribute("open", "");
     control?.focus();
-    return name in fields ? failure(common.mistakes) : result;
+    return name in fields ? failure(common.t("mistakes")) : result;
   };
   // The choice has answered these already.
   const isAsked = (name: string) => name === "platform" || id !== undefined || !(name in settings);
@@ -146,11 +142,11 @@ export function DeviceForm(props: Props) {
     <FormContext.Provider
       value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms }}
     >
-      <Form button={common.save} success={common.saved} submit={submit}>
+      <Form button={common.t("save")} success={common.t("saved")} submit={submit}>
         <div class="office-settings">
           {names.filter(isUsual).map(show)}
           <details class="more">
-            <summary class="small">{common.more}</summary>
+            <summary class="small">{common.t("more")}</summary>
             {names.filter((name) => !isUsual(name)).map(show)}
           </details>
         </div>
@@ -160,7 +156,7 @@ export function DeviceForm(props: Props) {
 }
 
 /** Stores what the person has changed, and opens the page of the device. */
-function save({ office, id, settings }: Props, edits: Values, words: DeviceTexts) {
+function save({ office, id, settings }: Props, edits: Values, t: TFunction<"devices">) {
   const { place, password, ...changed } = edits as Values & { place?: string; password?: string };
   const { room, changes = [] } = place?.trim() ? placed(place.trim(), office) : {};
   return withEdits(async (session, client) => {
@@ -169,7 +165,7 @@ function save({ office, id, settings }: Props, edits: Values, words: DeviceTexts
     const old = id === undefined ? undefined : await client.deviceToEdit(session, id, all[id]);
     const next = { ...(old?.value ?? { ...settings, room }), ...changed };
     const { password: _, ...shown } = settings;
-    if (old && (old.isDoubtful || patchBetween(shown, old.value))) confirmSettings(next, words);
+    if (old && (old.isDoubtful || patchBetween(shown, old.value))) confirmSettings(next, t);
 
     // Settings such as bounds get a new version, so that no edit of an old row ties with them.
     const basis = old && { builtOn: old.builtOn, isShown: true };

@@ -1,9 +1,9 @@
+import type { Catalogues } from "#base/language/catalogues";
 import type { Values } from "#base/settings/values";
 import type { IconName } from "../parts/icon.tsx";
-import type { addEnglish } from "../texts/add-english.ts";
 
 /** A way to connect a device: steps that make the Pis find it, or a form. */
-export type Way = keyof typeof addEnglish.ways;
+export type Way = keyof Catalogues["add-device"]["ways"];
 
 interface DeviceKind {
   readonly icon: IconName;
@@ -13,7 +13,7 @@ interface DeviceKind {
 }
 
 /** The things that a person can have in her hand, and how each is connected. */
-export const DEVICE_KINDS: Readonly<Record<keyof typeof addEnglish.kinds, DeviceKind>> = {
+export const DEVICE_KINDS: Readonly<Record<keyof Catalogues["add-device"]["kinds"], DeviceKind>> = {
   thermometer: {
     icon: "thermometer",
     ways: ["bluetooth", "zigbee", "wifi", "bus"],

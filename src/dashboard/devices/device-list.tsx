@@ -1,4 +1,6 @@
+import type { TFunction } from "i18next";
 import { compareNames } from "../texts/format.ts";
+import { useTexts } from "../texts/locale.ts";
 import "./devices.css";
 import { useMemo, useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
@@ -13,7 +15,7 @@ import { useProblems } from "../problems/reader-problems.ts";
 import { search } from "../search/find.ts";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
-import { useDevices, useDeviceTexts } from "./use-devices.ts";
+import { useDevices } from "./use-devices.ts";
 
 /** A longer list has a filter. */
 const SHORT = 8;
@@ -32,8 +34,8 @@ interface Props {
 
 /** Devices by room. Rooms in which a device has a problem come first. */
 export function DeviceList({ office, room, pi }: Props) {
-  const { texts } = useLocale();
-  const words = useDeviceTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("devices");
   const [filter, setFilter] = useState("");
   const query = room ? `?room=${room}` : pi && `?node=${pi}`;
   const { devices, readings } = useDevices(office, query);
@@ -50,7 +52,7 @@ export function DeviceList({ office, room, pi }: Props) {
           const note = [
             roomName(device.room),
             piName(device.pi, office),
-            words.states[device.state],
+            t(`states.${device.state}`),
           ];
           return { device, name: device.name, note: [...note, device.platform].join(" ") };
         })
@@ -60,19 +62,19 @@ export function DeviceList({ office, room, pi }: Props) {
             compareNames(roomName(left.device.room), roomName(right.device.room)) ||
             compareNames(left.name, right.name),
         ),
-    [devices, readings, words],
+    [devices, readings, t],
   );
   const found = useMemo(() => search(filter, all).map(({ device }) => device), [filter, all]);
   return (
     <section class="devices" aria-labelledby="devices-title">
       <div class="title">
-        <h2 id="devices-title">{texts.tabs.devices}</h2>
-        <a href={addDeviceHref()}>{words.addDevice}</a>
+        <h2 id="devices-title">{tCommon("tabs.devices")}</h2>
+        <a href={addDeviceHref()}>{t("addDevice")}</a>
         {all.length > SHORT && (
           <input
             type="search"
-            aria-label={words.filter}
-            placeholder={words.filter}
+            aria-label={t("filter")}
+            placeholder={t("filter")}
             onInput={(event) => setFilter(event.currentTarget.value)}
           />
         )}
@@ -88,8 +90,10 @@ export function DeviceList({ office, room, pi }: Props) {
         </div>
       ))}
       <p class="muted" role="status">
-        {found.length > SHOWN_MAX && words.moreDevices(found.length - SHOWN_MAX)}
-        {devices && found.length === 0 && (filter ? texts.nothingFound(filter) : words.noDevices)}
+        {found.length > SHOWN_MAX && t("moreDevices", { count: found.length - SHOWN_MAX })}
+        {devices &&
+          found.length === 0 &&
+          (filter ? tCommon("nothingFound", { text: filter }) : t("noDevices"))}
       </p>
     </section>
   );
@@ -103,7 +107,7 @@ interface RowProps {
 
 function Row({ office, device, all = [] }: RowProps) {
   const locale = useLocale();
-  const words = useDeviceTexts();
+  const t = useTexts("devices");
   const output = office.outputs.get(device.id);
   const fresh = all.filter(({ stale, kind }) => !stale && kind !== "relay");
   return (
@@ -111,10 +115,10 @@ function Row({ office, device, all = [] }: RowProps) {
       <a href={deviceHref(device.id)}>{device.name}</a>
       <DeviceState device={device} />
       <span>
-        {output && <b>{outputLabel(output, locale.texts)} </b>}
+        {output && <b>{outputLabel(output, locale.t)} </b>}
         {valuesText(fresh, locale)}
-        {!output && fresh.length === 0 && <span class="muted">{words.noValues}</span>}
-        <small class="muted">{radioText(device, words)}</small>
+        {!output && fresh.length === 0 && <span class="muted">{t("noValues")}</span>}
+        <small class="muted">{radioText(device, t)}</small>
       </span>
       <span class="muted pi">{piName(device.served_by ?? device.pi, office)}</span>
       <ProblemNotes problems={useProblems().about("device", device.id)} />
@@ -123,33 +127,36 @@ function Row({ office, device, all = [] }: RowProps) {
 }
 
 export function DeviceState({ device: { state } }: { device: DeviceDocument }) {
+  const t = useTexts("devices");
   return (
     <span class={state === "ok" ? "state" : "state bad"}>
-      <span aria-hidden="true">{state === "ok" ? "●" : "✕"}</span> {useDeviceTexts().states[state]}
+      <span aria-hidden="true">{state === "ok" ? "●" : "✕"}</span> {t(`states.${state}`)}
     </span>
   );
 }
 
-type Words = ReturnType<typeof useDeviceTexts>;
-
 /** For example "Battery 80 % · Good signal". Empty for a wired device. */
-export function radioText({ battery, signal }: DeviceDocument, words: Words): string {
-  const parts = [battery !== undefined && words.battery(battery), signalText(signal, words)];
+export function radioText({ battery, signal }: DeviceDocument, t: TFunction<"devices">): string {
+  const parts = [
+    battery !== undefined && t("battery", { percent: battery }),
+    signalText(signal, t),
+  ];
   return parts.filter(Boolean).join(" · ");
 }
 
-export function signalText(signal: number | undefined, words: Words): string {
-  return signal === undefined ? "" : words.signals[signalQuality(signal)];
+export function signalText(signal: number | undefined, t: TFunction<"devices">): string {
+  return signal === undefined ? "" : t(`signals.${signalQuality(signal)}`);
 }
 
 type Measured = Pick<ReadingDocument, "kind" | "value" | "unit">;
 
 /** For example "21.5 °C · Motion: none". */
-export function valuesText(values: readonly Measured[], { texts, format }: Locale): string {
-  const textOf = ({ kind, value, unit }: Measured) =>
-    format.unit(unit) === ""
-      ? `${kind === "relay" ? "" : `${texts.kinds[kind]}:\u00a0`}${format.value(kind, value)}`
-      : `${format.value(kind, value)}\u00a0${format.unit(unit)}`;
+export function valuesText(values: readonly Measured[], { t, format }: Locale): string {
+  const textOf = ({ kind, value, unit }: Measured) => {
+    const text = format.value(kind, value);
+    if (format.unit(unit) !== "") return `${text}\u00a0${format.unit(unit)}`;
+    return kind === "relay" ? text : `${t(`${kind}.title`, { ns: "kinds" })}:\u00a0${text}`;
+  };
   return values.slice(0, VALUES_MAX).map(textOf).join(" · ");
 }
 

@@ -1,3 +1,4 @@
+import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isRoomKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
@@ -9,22 +10,14 @@ import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import {
-  Choice,
-  Copyable,
-  type Fields,
-  Form,
-  useAccessTexts,
-  useDocument,
-} from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
 import { Folded, type Option, Select } from "../parts/controls.tsx";
-import type { Texts } from "../texts/english.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
-import { type AllSettings, SETTINGS_PATH, useChangeDevice, useDeviceTexts } from "./use-devices.ts";
+import { type AllSettings, SETTINGS_PATH, useChangeDevice } from "./use-devices.ts";
 
 /** How often to load the values of the sensors to compare with. A guess. */
 const REFERENCES_MS = 10_000;
@@ -40,8 +33,8 @@ export function DeviceActions({
   readings,
 }: Props & { readings: readonly ReadingDocument[] }) {
   const changeDevice = useChangeDevice();
-  const { texts } = useLocale();
-  const words = useDeviceTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("devices");
   const { id } = device;
   const settings = useDocument<AllSettings>(SETTINGS_PATH)?.[id];
   const choices = useDocument<Record<string, string>>("/v1/chosen-sensors");
@@ -62,10 +55,10 @@ export function DeviceActions({
       {device.channels?.map((choice) => (
         <ChannelForm key={`${choice.kind} ${choice.used}`} id={id} choice={choice} />
       ))}
-      <Folded key={`name ${device.name}`} title={texts.rename}>
-        <Form button={texts.save} submit={rename}>
+      <Folded key={`name ${device.name}`} title={tCommon("rename")}>
+        <Form button={tCommon("save")} submit={rename}>
           <label>
-            {texts.name}
+            {tCommon("name")}
             <input
               name="name"
               defaultValue={device.name}
@@ -75,12 +68,12 @@ export function DeviceActions({
           </label>
         </Form>
       </Folded>
-      <Folded key={`room ${device.room}`} title={words.move}>
-        <Form button={texts.save} submit={move}>
+      <Folded key={`room ${device.room}`} title={t("move")}>
+        <Form button={tCommon("save")} submit={move}>
           <RoomChoice office={office} proposed={device.room} />
         </Form>
       </Folded>
-      <Folded title={words.settings}>
+      <Folded title={t("settings")}>
         {settings && (
           <DeviceForm
             office={office}
@@ -99,14 +92,24 @@ export function DeviceActions({
             isChosen={choices?.[`${reading.room}/${reading.kind}`] === sensorOf(reading)}
           />
         ))}
-      <Form button={words.remove} question={words.confirmRemoval(device.name)} submit={remove} />
+      <Form
+        button={t("remove")}
+        question={t("confirmRemoval", { name: device.name })}
+        submit={remove}
+      />
     </>
   );
 }
 
 /** For example "Temperature", or "Temperature (desk)" for a part of a device. */
-export function channelTitle({ kind, channel }: ReadingDocument, texts: Texts): string {
-  return texts.kinds[kind] + (channel === kind ? "" : ` (${channel.slice(0, -kind.length - 1)})`);
+export function channelTitle(
+  { kind, channel }: ReadingDocument,
+  tCommon: TFunction<"common">,
+): string {
+  return (
+    tCommon(`${kind}.title`, { ns: "kinds" }) +
+    (channel === kind ? "" : ` (${channel.slice(0, -kind.length - 1)})`)
+  );
 }
 
 interface ChannelFormProps {
@@ -117,15 +120,20 @@ interface ChannelFormProps {
 /** Chooses which of a device's values of one kind counts. */
 function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
   const changeDevice = useChangeDevice();
-  const { texts } = useLocale();
-  const words = useDeviceTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("devices");
   const others = names.filter((name) => name !== used).map((name): Option => [name, name]);
   const choose = ({ name = "" }: Fields) => changeDevice(id, (old) => withChannel(old, kind, name));
   return (
-    <Folded title={words.channelOf(texts.kinds[kind], used)}>
-      <Form button={texts.save} submit={choose}>
-        <p class="muted">{words.channelHelp}</p>
-        <Choice label={words.whichChannel} name="name" options={[["", "…"], ...others]} required />
+    <Folded
+      title={t(used === null ? "chooseChannel" : "channelOf", {
+        what: tCommon(`${kind}.title`, { ns: "kinds" }),
+        used,
+      })}
+    >
+      <Form button={tCommon("save")} submit={choose}>
+        <p class="muted">{t("channelHelp")}</p>
+        <Choice label={t("whichChannel")} name="name" options={[["", "…"], ...others]} required />
       </Form>
     </Folded>
   );
@@ -140,10 +148,11 @@ interface ChannelProps {
 /** Calibrates one value of a device, or makes it the only one that counts for its room. */
 function Channel({ reading, offset, isChosen }: ChannelProps) {
   const changeDevice = useChangeDevice();
-  const { texts, format } = useLocale();
-  const words = useDeviceTexts();
+  const { format } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("devices");
   const { device: id, channel, kind, room } = reading;
-  const title = channelTitle(reading, texts);
+  const title = channelTitle(reading, tCommon);
   const shown = format.toUserUnit(kind, offset ?? 0) - format.toUserUnit(kind, 0);
   const amount = `${shown > 0 ? "+" : ""}${format.mean(kind, shown)}`;
   const reset = () =>
@@ -154,15 +163,16 @@ function Channel({ reading, offset, isChosen }: ChannelProps) {
   const choice = sensorChoice(room, kind, isChosen ? undefined : sensorOf(reading));
   // Only an adopted device can be chosen.
   const choose = () => changeDevice(id, (old) => old, { after: [choice] });
-  const notes = [offset && words.correctedBy(amount), isChosen && words.countsAlone].filter(
-    Boolean,
-  );
+  const notes = [
+    offset && t("correctedBy", { offset: amount }),
+    isChosen && t("countsAlone"),
+  ].filter(Boolean);
   return (
-    <Folded key={offset} title={[words.adjust(title), ...notes].join(" · ")}>
+    <Folded key={offset} title={[t("adjust", { what: title }), ...notes].join(" · ")}>
       {!isBooleanKind(kind) && !reading.stale && <Calibrate reading={reading} />}
-      {Boolean(offset) && <Form button={words.reset} submit={reset} isMinor />}
+      {Boolean(offset) && <Form button={t("reset")} submit={reset} isMinor />}
       <Form
-        button={isChosen ? words.useAll : words.useAlone(roomName(room))}
+        button={isChosen ? t("useAll") : t("useAlone", { room: roomName(room) })}
         submit={choose}
         isMinor
       />
@@ -179,7 +189,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const changeDevice = useChangeDevice();
   const locale = useLocale();
   const { format } = locale;
-  const words = useDeviceTexts();
+  const t = useTexts("devices");
   const { device: id, channel, kind, room } = reading;
   const [all] = usePolled<ReadingDocument[]>(`/v1/readings?kind=${kind}`, REFERENCES_MS, []);
   const [chosen, setChosen] = useState("");
@@ -190,7 +200,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const textOf = (one: ReadingDocument) =>
     `${roomName(one.room)}, ${one.sensor}: ${valuesText([one], locale)}`;
   const options: Option[] = [
-    ["", words.ownValue],
+    ["", t("ownValue")],
     ...others.map((one): Option => [sensorOf(one), textOf(one)]),
   ];
   const calibrate = ({ typed }: Fields) => {
@@ -199,15 +209,16 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
     return changeDevice(id, (old) => calibrated(old, channel, values));
   };
   return (
-    <Form button={words.calibrate} submit={calibrate}>
-      <p class="muted">{words.calibrateHelp(valuesText([reading], locale))}</p>
+    <Form button={t("calibrate")} submit={calibrate}>
+      <p class="muted">{t("calibrateHelp", { value: valuesText([reading], locale) })}</p>
       <label>
-        {locale.texts.compareWith}
+        {locale.t("compareWith")}
         <Select value={other ? chosen : ""} options={options} choose={setChosen} />
       </label>
       {other === undefined && (
         <label>
-          {words.rightValue} ({format.unit(reading.unit) || locale.texts.kinds[kind]})
+          {t("rightValue")} (
+          {format.unit(reading.unit) || locale.t(`${kind}.title`, { ns: "kinds" })})
           <input name="typed" type="number" step="any" required />
         </label>
       )}
@@ -217,8 +228,8 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
 
 /** Makes a link that may send readings, and shows a command with its secret. */
 function PushCommand({ office, device }: Props) {
-  const words = useDeviceTexts();
-  const access = useAccessTexts();
+  const t = useTexts("devices");
+  const tAccess = useTexts("access");
   const [secret, setSecret] = useState("");
   const origin = lastingUrl(location.origin, office.self.office_url);
   const create = () =>
@@ -231,10 +242,10 @@ function PushCommand({ office, device }: Props) {
     `curl ${origin}/v1/readings -H 'Authorization: Bearer ${secret}' ` +
     `-H content-type:application/json -d '${body}'`;
   return (
-    <Folded title={words.push}>
-      <p>{secret === "" ? words.pushHelp : access.shownOnce}</p>
+    <Folded title={t("push")}>
+      <p>{secret === "" ? t("pushHelp") : tAccess("shownOnce")}</p>
       {secret === "" ? (
-        <Form button={access.createLink} submit={create} />
+        <Form button={tAccess("createLink")} submit={create} />
       ) : (
         <Copyable text={command} />
       )}

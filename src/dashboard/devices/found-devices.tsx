@@ -1,3 +1,4 @@
+import type { TFunction } from "i18next";
 import { useMemo, useRef, useState } from "preact/hooks";
 import { isOfType } from "#base/problems/fault";
 import { OUTPUT_KINDS } from "#base/readings/output";
@@ -12,16 +13,11 @@ import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { Folded, SmallButton } from "../parts/controls.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 import { piName, signalText, valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
-import {
-  type AllSettings,
-  type DeviceTexts,
-  REFRESH_MS,
-  SETTINGS_PATH,
-  useDeviceTexts,
-} from "./use-devices.ts";
+import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
 
 /** More new devices would hide the ones in use. */
 const SHOWN_FIRST = 10;
@@ -35,20 +31,20 @@ interface Props {
 /** The devices that a Pi reaches but nobody uses yet. */
 export function FoundDevices({ office, room }: Props) {
   const locale = useLocale();
-  const words = useDeviceTexts();
+  const t = useTexts("devices");
   const [found] = usePolled<FoundDocument[]>("/v1/found-devices", REFRESH_MS, []);
   const usable = useSteadyList(found);
   const unusable = found.filter(({ settings }) => settings === null);
   const missing = (one: FoundDocument) =>
-    one.needs_password ? words.locked : (climateNoun(one.settings, words) ?? words.noValues);
+    one.needs_password ? t("locked") : (climateNoun(one.settings, t) ?? t("noValues"));
   const broker = useProblems().all.filter((one) => isOfType(one, "broker-unreachable"));
   const [openId, setOpenId] = useState<string>();
   const [shown, setShown] = useState(SHOWN_FIRST);
   return (
     <section class="devices" aria-labelledby="new-title">
-      <h2 id="new-title">{words.newDevices}</h2>
+      <h2 id="new-title">{t("newDevices")}</h2>
       <ProblemNotes problems={broker} />
-      {usable.length === 0 && <p class="muted">{words.noNewDevices}</p>}
+      {usable.length === 0 && <p class="muted">{t("noNewDevices")}</p>}
       {usable.slice(0, shown).map(({ one, settings, isGone }) => (
         <details
           key={one.id}
@@ -60,9 +56,9 @@ export function FoundDevices({ office, room }: Props) {
         >
           <summary>
             <b>{one.what}</b>
-            <span>{isGone ? words.gone : valuesText(one.values, locale) || missing(one)}</span>
+            <span>{isGone ? t("gone") : valuesText(one.values, locale) || missing(one)}</span>
             <span class="muted">
-              {[piName(one.pi, office), signalText(one.signal, words)].filter(Boolean).join(" · ")}
+              {[piName(one.pi, office), signalText(one.signal, t)].filter(Boolean).join(" · ")}
             </span>
             <small class="muted">{one.where}</small>
           </summary>
@@ -75,11 +71,11 @@ export function FoundDevices({ office, room }: Props) {
       ))}
       {usable.length > shown && (
         <SmallButton onClick={() => setShown(Number.POSITIVE_INFINITY)}>
-          {words.showAll(usable.length)}
+          {t("showAll", { count: usable.length })}
         </SmallButton>
       )}
       {unusable.length > 0 && (
-        <Folded title={words.unusable(unusable.length)}>
+        <Folded title={t("unusable", { count: unusable.length })}>
           <ul>
             {unusable.map(({ id, what, pi, where }) => (
               <li key={id}>
@@ -124,8 +120,8 @@ const NAMING_KINDS = ["co2", "pm25", "motion", "temperature", "power"] as const;
 
 /** Asks only what the find can't know. The tap on a room adopts the device. */
 function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
-  const { texts } = useLocale();
-  const words = useDeviceTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("devices");
   // Another Pi may become the nearest, but the buttons must stay where they are.
   const [proposed] = useState(chosen ?? office.nodes.get(found.pi)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((one) => one.kind === kind);
@@ -136,7 +132,8 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       const { value, builtOn } = await client.deviceToAdopt(session, { ...found, settings });
       const use = answers.mounted_on ?? answers.kind ?? settings.kind;
       const noun =
-        climateNoun(settings, words) ?? words.nouns[String(use ?? NAMING_KINDS.find(measures))];
+        climateNoun(settings, t) ??
+        optionalText(t, "nouns", String(use ?? NAMING_KINDS.find(measures)));
       const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
       const name = noun && isTechnical ? numbered(noun, room, all) : settings.name;
       await client.change(session, [
@@ -147,17 +144,19 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       location.hash = deviceHref(found.id);
     });
   const kinds = OUTPUT_KINDS.map(
-    (kind) => [kind, kind === "switch" ? words.otherKind : texts.outputs[kind]] as const,
+    (kind) => [kind, kind === "switch" ? t("otherKind") : tCommon(`outputs.${kind}`)] as const,
   );
-  const places = (["window", "door"] as const).map((one) => [one, texts.contacts[one]] as const);
+  const places = (["window", "door"] as const).map(
+    (one) => [one, tCommon(`contacts.${one}`)] as const,
+  );
   return (
-    <Form button={words.useDevice} submit={adopt}>
+    <Form button={t("useDevice")} submit={adopt}>
       {found.role === "output" && (settings.kind ?? "switch") === "switch" && (
-        <Choice label={words.whichKind} name="kind" options={[["", "…"], ...kinds]} required />
+        <Choice label={t("whichKind")} name="kind" options={[["", "…"], ...kinds]} required />
       )}
       {(measures("contact") || "mounted_on" in settings) && (
         <Choice
-          label={words.whichPlace}
+          label={t("whichPlace")}
           name="mounted_on"
           options={[["", "…"], ...places]}
           required
@@ -165,7 +164,7 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       )}
       {found.needs_password && (
         <label>
-          {words.password}
+          {t("password")}
           <input name="password" type="password" autocomplete="new-password" required />
         </label>
       )}
@@ -176,9 +175,9 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
 }
 
 /** Only valves and air conditioners are found with these kinds. They have no values to show. */
-function climateNoun(settings: DeviceSettings | null, { platforms }: DeviceTexts) {
-  if (settings?.kind === "heating") return platforms.mqtt_valve;
-  return settings?.kind === "cooling" ? platforms.mqtt_climate : undefined;
+function climateNoun(settings: DeviceSettings | null, t: TFunction<"devices">) {
+  if (settings?.kind === "heating") return t("platforms.mqtt_valve");
+  return settings?.kind === "cooling" ? t("platforms.mqtt_climate") : undefined;
 }
 
 /** Nobody has signed the settings of a find, so the person sees them. Its Pi is shown above. */

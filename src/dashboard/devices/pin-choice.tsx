@@ -6,14 +6,15 @@ import { useForm } from "../forms/form-context.ts";
 import { isYes } from "../forms/form-schema.ts";
 import type { FieldProps } from "../forms/settings-controls.tsx";
 import { Mistake } from "../forms/settings-form.tsx";
-import { REFRESH_MS, useAddTexts } from "./use-devices.ts";
+import { useTexts } from "../texts/locale.ts";
+import { REFRESH_MS } from "./use-devices.ts";
 
 /** `device`: the id of the device, whose own pins count as free. */
 type Props = FieldProps & { readonly device: string | undefined };
 
 /** The 40-pin header of the chosen Pi, as on the board: odd pins left, even pins right. */
 export function PinChoice({ device, path, value, around, change }: Props) {
-  const words = useAddTexts();
+  const t = useTexts("add-device");
   const { title } = useForm().texts.field(path, "");
   const [pins] = usePolled<PinDocument[]>(`/v1/pins/${around.pi}`, REFRESH_MS, []);
   const [isOpen] = useState(value === undefined);
@@ -21,10 +22,10 @@ export function PinChoice({ device, path, value, around, change }: Props) {
   const mustBeOff = around.platform === "relay" && around.safe !== "on";
   const marked = pins.map((pin) => {
     const user = pin.used_by?.id === device ? undefined : pin.used_by?.name;
-    const bus = pin.bus === null ? undefined : words.neededFor(pin.bus);
-    const warning = mustBeOff && pin.at_start === onLevel ? words.onAtStart : bus;
+    const bus = pin.bus === null ? undefined : t("neededFor", { bus: pin.bus });
+    const warning = mustBeOff && pin.at_start === onLevel ? t("onAtStart") : bus;
     const taken =
-      user === undefined ? (pin.bus === "EEPROM" ? bus : undefined) : words.usedBy(user);
+      user === undefined ? (pin.bus === "EEPROM" ? bus : undefined) : t("usedBy", { device: user });
     return { ...pin, taken, warning };
   });
   const chosen = marked.find(({ gpio }) => gpio === value);
@@ -33,9 +34,9 @@ export function PinChoice({ device, path, value, around, change }: Props) {
       <details open={isOpen}>
         <summary id={`setting-${path}`}>
           <b>{title}</b>:{" "}
-          {chosen ? `${chosen.label} (${words.pin} ${chosen.position})` : words.tapPin}
+          {chosen ? `${chosen.label} (${t("pin")} ${chosen.position})` : t("tapPin")}
         </summary>
-        <p class="note">{words.headerHelp}</p>
+        <p class="note">{t("headerHelp")}</p>
         <fieldset aria-label={title}>
           {marked.map(({ position, gpio, label, taken, warning }) => (
             <label key={position} data-pin={taken ? "used" : warning ? "unsafe" : label}>
@@ -47,7 +48,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
                 onChange={() => change(gpio)}
               />
               <span class="position">
-                <span class="visually-hidden">{words.pin} </span>
+                <span class="visually-hidden">{t("pin")} </span>
                 {position}
               </span>{" "}
               <span>
@@ -58,7 +59,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
         </fieldset>
       </details>
       <p class="note poor" role="status">
-        {chosen?.warning && `${chosen.label}: ${chosen.warning}. ${words.useOtherPin}`}
+        {chosen?.warning && `${chosen.label}: ${chosen.warning}. ${t("useOtherPin")}`}
       </p>
       <Mistake path={path} />
     </div>

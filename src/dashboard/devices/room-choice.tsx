@@ -3,7 +3,7 @@ import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
 import { newRoomChanges } from "#office/rooms/changes";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
-import { useDeviceTexts } from "./use-devices.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** More buttons would fill a phone's screen. The other rooms are typed. */
 const BUTTONS_MAX = 12;
@@ -27,7 +27,7 @@ export function RoomNames({ office, id }: { office: LiveOffice; id: string }) {
 
 /** The field `room` of a form, with a room's name. A room's button also sends the form. */
 export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed: string }) {
-  const words = useDeviceTexts();
+  const t = useTexts("devices");
   const [typed, setTyped] = useState("");
   const [tapped, setTapped] = useState(proposed);
   const rooms = [...new Set([proposed, ...[...office.rooms.keys()].sort()])].slice(0, BUTTONS_MAX);
@@ -41,7 +41,7 @@ export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed:
     <>
       <input ref={field} type="hidden" name="room" value={typed.trim() || roomName(tapped)} />
       <fieldset class="radio-buttons" disabled={typed !== ""}>
-        <legend>{words.whichRoom}</legend>
+        <legend>{t("whichRoom")}</legend>
         {rooms.map((room) => (
           <button
             key={room}
@@ -54,7 +54,7 @@ export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed:
         ))}
       </fieldset>
       <label>
-        {words.otherRoom}
+        {t("otherRoom")}
         <input
           list="room-names"
           maxLength={ROOM_NAME_LENGTH_MAX}

@@ -1,3 +1,4 @@
+import type { TFunction } from "i18next";
 import { useMemo } from "preact/hooks";
 import type { Change } from "#base/change";
 import { groupBy } from "#base/group-by";
@@ -10,11 +11,7 @@ import type { ReadingDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { withEdits } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { addEnglish } from "../texts/add-english.ts";
-import { addPortuguese } from "../texts/add-portuguese.ts";
-import { devicesEnglish } from "../texts/devices-english.ts";
-import { devicesPortuguese } from "../texts/devices-portuguese.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** Short, because people watch the values while they connect a sensor. A guess. */
 export const REFRESH_MS = 2_000;
@@ -23,15 +20,6 @@ const ROOMS_PER_REFRESH = 20;
 export const SETTINGS_PATH = "/v1/device-settings";
 
 export type AllSettings = Readonly<Record<string, DeviceSettings>>;
-export type DeviceTexts = typeof devicesEnglish;
-
-export function useDeviceTexts() {
-  return useLocale().settings.language === "pt" ? devicesPortuguese : devicesEnglish;
-}
-
-export function useAddTexts() {
-  return useLocale().settings.language === "pt" ? addPortuguese : addEnglish;
-}
 
 /** All devices, and by their ids the readings that match a query of `/v1/readings`. */
 export function useDevices({ rooms }: LiveOffice, query = "") {
@@ -49,14 +37,14 @@ function byKind(left: ReadingDocument, right: ReadingDocument): number {
 }
 
 /** Shows settings that the person has not entered or seen. Throws unless she accepts them. */
-export function confirmSettings(settings: Values, words: DeviceTexts): void {
+export function confirmSettings(settings: Values, t: TFunction<"devices">): void {
   const lines = Object.entries(settings).map(([key, value]) => `${key}: ${visibleJson(value, 0)}`);
-  if (!confirm([words.confirmSettings, ...lines].join("\n"))) throw new Error(words.notSaved);
+  if (!confirm([t("confirmSettings"), ...lines].join("\n"))) throw new Error(t("notSaved"));
 }
 
 /** A function that edits the newest settings of a device, and signs them together with `others`. */
 export function useChangeDevice() {
-  const words = useDeviceTexts();
+  const t = useTexts("devices");
   return (
     id: string,
     edit: (settings: DeviceSettings) => DeviceSettings,
@@ -66,7 +54,7 @@ export function useChangeDevice() {
       const listed = ((await session.send("GET", SETTINGS_PATH)) as AllSettings)[id];
       const { value, builtOn, isDoubtful } = await client.deviceToEdit(session, id, listed);
       const next = edit(value);
-      if (isDoubtful) confirmSettings(next, words);
+      if (isDoubtful) confirmSettings(next, t);
 
       const change = { ...deviceChange(id, next), builtOn };
       await client.change(session, [...(others.before ?? []), change, ...(others.after ?? [])]);

@@ -1,6 +1,6 @@
 import type { RoomReadingDocument } from "#office/rooms/schemas";
 import type { ReadingKind } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 interface ValueProps {
   readonly title: string;
@@ -11,14 +11,17 @@ interface ValueProps {
 /** A value with its age, in the `dl` of a `.current-readings`. */
 export function Value({ title, kind, reading }: ValueProps) {
   const { value, unit, stale, age_s, mounted_on } = reading;
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   return (
     <div class={stale ? "stale" : undefined}>
-      <dt>{mounted_on ? texts.contacts[mounted_on] : title}</dt>
+      <dt>{mounted_on ? t(`contacts.${mounted_on}`) : title}</dt>
       <dd>
         <span class="value">{format.value(kind, value)}</span> {format.unit(unit)}
       </dd>
-      <dd class="source">{stale ? texts.noUpdateFor(format.span(age_s)) : format.ago(age_s)}</dd>
+      <dd class="source">
+        {stale ? t("noUpdateFor", { span: format.span(age_s) }) : format.ago(age_s)}
+      </dd>
     </div>
   );
 }

@@ -1,10 +1,10 @@
+import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { Received } from "../connection/office.ts";
 import { type Option, Select, SmallButton } from "../parts/controls.tsx";
-import type { Texts } from "../texts/english.ts";
 import { compareNames, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { floorKey } from "./floor-key.ts";
 
 /** The buttons for floors fit into one line of a phone up to this many letters. */
@@ -21,7 +21,7 @@ export interface Floor {
 }
 
 /** All rooms by building, floor and name. Rooms without a floor come last. */
-export function floorsOf(all: Iterable<Room>, texts: Texts): readonly Floor[] {
+export function floorsOf(all: Iterable<Room>, t: TFunction<"common">): readonly Floor[] {
   const floors = groupBy(all, floorKey);
   const byName = (left: Room, right: Room) =>
     compareNames(roomName(left.room), roomName(right.room));
@@ -31,7 +31,7 @@ export function floorsOf(all: Iterable<Room>, texts: Texts): readonly Floor[] {
     )
     .map(([key, rooms]) => ({
       key,
-      title: key === "" && floors.size > 1 ? texts.noFloor : floorTitle(rooms[0], texts),
+      title: key === "" && floors.size > 1 ? t("noFloor") : floorTitle(rooms[0], t),
       rooms: rooms.sort(byName),
     }));
 }
@@ -39,9 +39,11 @@ export function floorsOf(all: Iterable<Room>, texts: Texts): readonly Floor[] {
 /** For example "Annex, Floor 2". Empty for a room without building and floor. */
 export function floorTitle(
   room: Pick<RoomDocument, "floor" | "building"> | undefined,
-  texts: Texts,
+  t: TFunction<"common">,
 ): string {
-  return [room?.building, room?.floor && texts.floor(room.floor)].filter(Boolean).join(", ");
+  return [room?.building, room?.floor && t("floor", { floor: room.floor })]
+    .filter(Boolean)
+    .join(", ");
 }
 
 interface Props {
@@ -53,16 +55,16 @@ interface Props {
 
 /** Chooses a floor in one line: by buttons if they fit, and else from a list. */
 export function FloorChoice({ options, shown, choose }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   if (options.length < 2) return null;
 
   const letters = options.reduce((sum, [, title]) => sum + title.length, 0);
   if (letters > BUTTON_LETTERS_MAX) {
     const list = { options, value: shown, choose };
-    return <Select class="floors" aria-label={texts.floors} {...list} />;
+    return <Select class="floors" aria-label={t("floors")} {...list} />;
   }
   return (
-    <nav class="floors" aria-label={texts.floors}>
+    <nav class="floors" aria-label={t("floors")}>
       {options.map(([key, title]) => (
         <SmallButton key={key} aria-current={key === shown} onClick={() => choose(key)}>
           {title}

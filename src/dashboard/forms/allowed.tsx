@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import { askToSignIn } from "../connection/own-key.ts";
 import { may, type Right, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly to: Right;
@@ -16,14 +16,14 @@ export function Allowed({ to, children }: Props) {
 
 /** Says who may do something. The reader may be an administrator who has not signed in yet. */
 export function HowToGetPermission({ to }: { readonly to: Right }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const user = useUser();
   if (user === undefined) return null;
   const isOutside = to === "use" && user.visitors === "use" && user.visitor.kind === "stranger";
   return (
     <p class="muted how-to">
-      {isOutside ? texts.joinOfficeNetwork : texts.whoMay[to]}{" "}
-      <SmallButton onClick={askToSignIn}>{texts.signIn}</SmallButton>
+      {isOutside ? t("joinOfficeNetwork") : t(`whoMay.${to}`)}{" "}
+      <SmallButton onClick={askToSignIn}>{t("signIn")}</SmallButton>
     </p>
   );
 }

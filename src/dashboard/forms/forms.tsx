@@ -5,13 +5,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { errorText, fetchDocument, type WriteResult } from "../connection/requests.ts";
 import { refreshUser, useUser } from "../connection/user.ts";
 import { type Option, SecondaryButton, Select, SmallButton } from "../parts/controls.tsx";
-import { accessEnglish } from "../texts/access-english.ts";
-import { accessPortuguese } from "../texts/access-portuguese.ts";
-import { useLocale } from "../texts/locale.ts";
-
-export function useAccessTexts() {
-  return useLocale().settings.language === "pt" ? accessPortuguese : accessEnglish;
-}
+import { useTexts } from "../texts/locale.ts";
 
 /** A document for administrators. It is loaded again after each form that succeeds. */
 export function useDocument<T>(path: string): T | undefined {
@@ -42,7 +36,7 @@ interface FormProps {
 /** A form that shows its progress and its error, and keeps what was typed. */
 export function Form(props: FormProps) {
   const { button, question, isMinor, submit, success, cancel, children } = props;
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [progress, setProgress] = useState<number>();
   // Empty after success.
   const [error, setError] = useState<string>();
@@ -55,7 +49,7 @@ export function Form(props: FormProps) {
     const onProgress = (done: number) => setProgress(Math.round(done * 50) / 50);
     const result = await submit(fields, onProgress).catch(() => undefined);
     setProgress(undefined);
-    setError(result?.ok ? "" : result ? errorText(result, texts) : texts.noAnswer);
+    setError(result?.ok ? "" : result ? errorText(result, t) : t("noAnswer"));
     if (result?.ok) await refreshUser();
   };
   return (
@@ -70,9 +64,9 @@ export function Form(props: FormProps) {
         >
           {button}
         </button>
-        {cancel && <SecondaryButton onClick={cancel}>{texts.close}</SecondaryButton>}
+        {cancel && <SecondaryButton onClick={cancel}>{t("close")}</SecondaryButton>}
         {error === "" && success && <span role="status">{success}</span>}
-        {Boolean(progress) && <progress value={progress} aria-label={texts.loading} />}
+        {Boolean(progress) && <progress value={progress} aria-label={t("loading")} />}
       </p>
     </form>
   );
@@ -98,7 +92,7 @@ export function Choice({ label, name, options, required }: ChoiceProps) {
 
 /** A text with a button that copies it. Plain HTTP has no `navigator.clipboard`. */
 export function Copyable({ text }: { readonly text: string }) {
-  const words = useAccessTexts();
+  const tAccess = useTexts("access");
   const code = useRef<HTMLElement>(null);
   const [copied, setCopied] = useState("");
   const copy = () => {
@@ -108,7 +102,9 @@ export function Copyable({ text }: { readonly text: string }) {
   return (
     <p class="copyable">
       <code ref={code}>{text}</code>
-      <SmallButton onClick={copy}>{copied === text ? words.copied : words.copy}</SmallButton>
+      <SmallButton onClick={copy}>
+        {copied === text ? tAccess("copied") : tAccess("copy")}
+      </SmallButton>
     </p>
   );
 }

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { errorText, type WriteResult } from "../connection/requests.ts";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 interface Field {
   readonly key: string;
@@ -23,17 +23,17 @@ interface Props {
 
 /** A button that opens a form with these fields. */
 export function Rename({ title, fields, note, save }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [edited, setEdited] = useState<Readonly<Record<string, string>>>();
   const [error, setError] = useState("");
   if (edited === undefined) {
     const start = () => setEdited(Object.fromEntries(fields.map(({ key, value }) => [key, value])));
-    return <SmallButton onClick={start}>{title ?? texts.rename}</SmallButton>;
+    return <SmallButton onClick={start}>{title ?? t("rename")}</SmallButton>;
   }
   const submit = async () => {
     const trimmed = Object.entries(edited).map(([key, text]) => [key, text.trim()]);
     const result = await save(Object.fromEntries(trimmed));
-    setError(result.ok ? "" : errorText(result, texts));
+    setError(result.ok ? "" : errorText(result, t));
     if (result.ok) setEdited(undefined);
   };
   return (
@@ -51,8 +51,8 @@ export function Rename({ title, fields, note, save }: Props) {
           />
         </label>
       ))}
-      <button type="submit">{texts.save}</button>
-      <SecondaryButton onClick={() => setEdited(undefined)}>{texts.close}</SecondaryButton>
+      <button type="submit">{t("save")}</button>
+      <SecondaryButton onClick={() => setEdited(undefined)}>{t("close")}</SecondaryButton>
       {note && <span class="note">{note}</span>}
       {error !== "" && <span role="alert">{error}</span>}
     </form>

@@ -11,16 +11,16 @@ export function SendTest({ name }: { readonly name: string }) {
   const locale = useLocale();
   const [result, setResult] = useState("");
   const test = async () => {
-    if (hasDraft) return setResult(texts.test.saveFirst);
-    setResult(texts.test.sending);
+    if (hasDraft) return setResult(texts.t("test.saveFirst"));
+    setResult(texts.t("test.sending"));
     const reply = await send("POST", `/v1/announce/${name}/test`);
-    if (!reply.ok) return setResult(errorText(reply, locale.texts));
+    if (!reply.ok) return setResult(errorText(reply, locale.t));
     const { delivered, answer } = reply.document as TestResultDocument;
-    setResult(delivered ? texts.test.sent(answer) : texts.test.failed(answer));
+    setResult(delivered ? texts.t("test.sent", { answer }) : texts.t("test.failed", { answer }));
   };
   return (
     <p class="actions">
-      <SecondaryButton onClick={() => void test()}>{texts.test.send}</SecondaryButton>
+      <SecondaryButton onClick={() => void test()}>{texts.t("test.send")}</SecondaryButton>
       <span aria-live="polite">{result}</span>
     </p>
   );

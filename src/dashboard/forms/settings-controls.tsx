@@ -4,6 +4,7 @@ import { secretHint, type Values } from "#base/settings/values";
 import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 import { useForm } from "./form-context.ts";
 import { type controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
 
@@ -66,7 +67,10 @@ export function Control(props: ControlProps) {
       );
     }
     case "choice": {
-      const none = standard === undefined ? texts.choose : texts.standard(texts.word(standard));
+      const none =
+        standard === undefined
+          ? texts.t("choose")
+          : texts.t("standard", { value: texts.word(standard) });
       // The choices can be numbers, and stay numbers.
       const words = (schema.enum ?? []).map(
         (word): Option => [word, texts.word(word).replaceAll("_", " ")],
@@ -143,9 +147,12 @@ function Span({ common, title, text, changeText, schema }: InputProps) {
         onInput={({ currentTarget: { value } }) => changeText(value === "" ? "" : value + unit)}
       />
       <Select
-        aria-label={`${title}: ${texts.unit}`}
+        aria-label={`${title}: ${texts.t("unit")}`}
         value={unit}
-        options={[...new Set([...UNITS, unit])].map((one) => [one, texts.units[one] ?? one])}
+        options={[...new Set([...UNITS, unit])].map((one) => [
+          one,
+          optionalText(texts.t, "units", one) ?? one,
+        ])}
         choose={(next) => changeText((amount || preset || "1") + next)}
       />
     </span>
@@ -170,7 +177,7 @@ function Hours({ common, title, text, changeText }: InputProps) {
       <span aria-hidden="true">–</span>
       <input
         type="time"
-        aria-label={`${title}: ${texts.until}`}
+        aria-label={`${title}: ${texts.t("until")}`}
         value={to}
         onChange={({ currentTarget: { value } }) => change(from || "22:00", value)}
       />
@@ -238,9 +245,9 @@ function Secret({ common, title, value, change }: InputProps) {
   if (hint !== undefined) {
     return (
       <span class="span">
-        {texts.secretSet(hint)}
-        {button(texts.replaceSecret, replace)}
-        {button(texts.remove, () => change(undefined))}
+        {texts.t(hint === "" ? "secretSet" : "secretSetWithHint", { hint })}
+        {button(texts.t("replaceSecret"), replace)}
+        {button(texts.t("remove"), () => change(undefined))}
       </span>
     );
   }
@@ -248,8 +255,8 @@ function Secret({ common, title, value, change }: InputProps) {
   if (!isOpen && value === undefined) {
     return (
       <span class="span">
-        {texts.notSet}
-        {button(texts.setSecret, replace)}
+        {texts.t("notSet")}
+        {button(texts.t("setSecret"), replace)}
       </span>
     );
   }

@@ -56,7 +56,7 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
       {fields.filter(([name]) => !rare.includes(name)).map(show)}
       {rare.length > 0 && (
         <details class="more">
-          <summary class="small">{texts.more}</summary>
+          <summary class="small">{texts.t("more")}</summary>
           {fields.filter(([name]) => rare.includes(name)).map(show)}
         </details>
       )}
@@ -96,10 +96,10 @@ export function Field(props: FieldProps) {
         {help !== "" && <p>{help}</p>}
         {standard !== "" && (
           <p>
-            {form.texts.standard(standard)}{" "}
+            {form.texts.t("standard", { value: standard })}{" "}
             {!isDefault && control !== "secret" && (
               <SmallButton onClick={() => change(undefined)}>
-                {form.texts.useStandard}
+                {form.texts.t("useStandard")}
                 <span class="visually-hidden"> ({title})</span>
               </SmallButton>
             )}
@@ -135,7 +135,7 @@ export function List({ schema, path, value, change }: ListProps) {
         const itemPath = `${path}.${at}`;
         const type = typeOfItem(schema, item);
         const isNew = Object.keys(item).length === Object.keys(fixedValues(type)).length;
-        const title = texts.value(type, itemPath, item) || texts.newItem;
+        const title = texts.value(type, itemPath, item) || texts.t("newItem");
         const remove = () => change(withValue(items, [at], undefined));
         return (
           <Item key={at} path={itemPath} title={title} isNew={isNew} remove={remove}>
@@ -159,7 +159,7 @@ export function List({ schema, path, value, change }: ListProps) {
               key={what ?? ""}
               onClick={() => replace(itemName(Date.now(), Math.random()), fixed)}
             >
-              {texts.add(what && texts.word(what))}
+              {texts.t("add", { what: what ? texts.word(what) : "" })}
             </SecondaryButton>
           );
         })}
@@ -192,7 +192,7 @@ export function Item({ path, title, isNew, children, remove }: ItemProps) {
       <Mistake path={path} />
       {isOpen && children}
       <SecondaryButton onClick={remove}>
-        {texts.remove}
+        {texts.t("remove")}
         <span class="visually-hidden"> ({title})</span>
       </SecondaryButton>
     </details>

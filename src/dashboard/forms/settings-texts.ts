@@ -1,14 +1,18 @@
-import type { InputMistake, MistakeType } from "#base/settings/mistake";
+import type { TFunction } from "i18next";
+import { LANGUAGE_CODES } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
+import { KINDS, type Kind } from "#base/readings/kind";
+import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/advice-rule";
-import type { ReadingKind } from "../texts/format.ts";
+import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
-import { type SettingsPhrases, settingsEnglish } from "../texts/settings-english.ts";
-import { settingsPortuguese } from "../texts/settings-portuguese.ts";
+import { optionalText } from "../texts/optional-text.ts";
 import { controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
 
-/** The phrases, and texts for what the schema describes. */
-export interface SettingsTexts extends SettingsPhrases {
+/** The catalogue of the settings, and texts for what the schema describes. */
+export interface SettingsTexts {
+  readonly t: TFunction<"settings">;
   /** A setting that has no text yet shows its name and description in the schema. */
   field(
     path: string,
@@ -21,19 +25,18 @@ export interface SettingsTexts extends SettingsPhrases {
   value(schema: FormSchema, path: string, value: unknown): string;
 }
 
-export function settingsTexts({ settings, texts, format }: Locale): SettingsTexts {
-  const phrases = settings.language === "pt" ? settingsPortuguese : settingsEnglish;
+export function settingsTexts({ settings, format }: Locale): SettingsTexts {
+  const t = textsIn(settings.language, "settings");
   const field: SettingsTexts["field"] = (path, description = "") => {
     const key = path.replace(/^(advice|announce)\.[^.]+/, "$1");
     const name = (key.split(".").at(-1) ?? "").replaceAll("_", " ");
-    const title = phrases.titles[key] ?? name.charAt(0).toUpperCase() + name.slice(1);
-    return { title, help: phrases.helps[key] ?? description.replaceAll("`", "") };
+    const title = optionalText(t, "titles", key) ?? name.charAt(0).toUpperCase() + name.slice(1);
+    return { title, help: optionalText(t, "helps", key) ?? description.replaceAll("`", "") };
   };
   const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
-    const { mistakeTexts } = phrases;
-    const text = Object.hasOwn(mistakeTexts, type) && mistakeTexts[type as MistakeType];
-    if (text) return text.replace(/\{(\w+)\}/g, (_, name) => figures[name] ?? "");
-    return figures.allowed === undefined ? detail : phrases.allowed(figures.allowed);
+    const text = optionalText(t, "mistakeTexts", type, figures);
+    if (text !== undefined) return text;
+    return figures.allowed === undefined ? detail : t("allowed", { values: figures.allowed });
   };
   const word = (one: unknown) => {
     const text = String(one);
@@ -41,12 +44,16 @@ export function settingsTexts({ settings, texts, format }: Locale): SettingsText
     // 1 January 2024 was a Monday.
     if (day >= 0)
       return new Date(2024, 0, 1 + day).toLocaleString(settings.language, { weekday: "short" });
-    return phrases.words[text] ?? texts.kinds[text as ReadingKind] ?? text;
+
+    const language = LANGUAGE_CODES.find((code) => code === text);
+    if (language !== undefined) return languageName(language);
+    if (Object.hasOwn(KINDS, text)) return t(`${text as Kind}.title`, { ns: "kinds" });
+    return optionalText(t, "words", text) ?? text;
   };
   const valueText: SettingsTexts["value"] = (schema, path, value) => {
     const name = path.split(".").at(-1) ?? "";
     if (value === undefined || value === null) return "";
-    if (Array.isArray(value)) return value.map(word).join("; ") || phrases.none;
+    if (Array.isArray(value)) return value.map(word).join("; ") || t("none");
     if (typeof value === "object") {
       const parts = Object.entries(schema.properties ?? {}).map(([key, inner]) =>
         valueText(inner, `${path}.${key}`, mappingOf(value)[key]),
@@ -57,14 +64,16 @@ export function settingsTexts({ settings, texts, format }: Locale): SettingsText
     if (kind && typeof value === "number") return format.mean(kind, format.toUserUnit(kind, value));
     switch (controlFor(schema, name, value)) {
       case "switch":
-        return isYes(value) ? phrases.yes : phrases.no;
-      case "secret":
-        return phrases.secretSet(secretHint(value) ?? "");
+        return isYes(value) ? t("yes") : t("no");
+      case "secret": {
+        const hint = secretHint(value);
+        return hint ? t("secretSetWithHint", { hint }) : t("secretSet");
+      }
       case "span":
         return String(value).replace(/([a-z]+)$/, "\u00a0$1");
       default:
         return word(value);
     }
   };
-  return { ...phrases, field, mistake, word, value: valueText };
+  return { t, field, mistake, word, value: valueText };
 }

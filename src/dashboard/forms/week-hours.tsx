@@ -39,8 +39,8 @@ export function WeekHours({ days, change }: Props) {
           {name}
         </label>
         <span>
-          {isOpen ? timeInput(0, texts.from) : texts.closed}
-          {isOpen && timeInput(1, texts.until)}
+          {isOpen ? timeInput(0, texts.t("from")) : texts.t("closed")}
+          {isOpen && timeInput(1, texts.t("until"))}
         </span>
       </div>
     );

@@ -84,7 +84,7 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
   // A canvas does not resolve CSS variables.
   const resolve = (colour: string) =>
     colour.startsWith("var") ? style.getPropertyValue("--accent") : colour;
-  const { texts, format, settings } = locale;
+  const { t, format, settings } = locale;
   const text = (raw?: number | null) => (typeof raw === "number" ? format.mean(kind, raw) : "–");
   const value = (_: uPlot, raw: number | null) => text(raw);
   // While nobody points at the chart, these are the extremes of the whole period.
@@ -94,7 +94,7 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
   };
   const time = (_: uPlot, second: number | null | undefined) =>
     second ? format.dateTime(new Date(second * 1_000).toISOString()) : "–";
-  const series: uPlot.Series[] = [{ label: texts.time, value: time }];
+  const series: uPlot.Series[] = [{ label: t("time"), value: time }];
   const bands: uPlot.Band[] = [];
   for (const [index, { name }] of lines.entries()) {
     const { stroke, dash } = STROKES[index % STROKES.length] ?? STROKES[0];
@@ -107,8 +107,8 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
     }
     series.push({ ...line, width: 2, dash: [...dash] });
     const edge = { width: 0, points: { show: false } };
-    series.push({ ...edge, label: texts.lowest, value: extreme(Math.min) });
-    series.push({ ...edge, label: texts.highest, value: extreme(Math.max) });
+    series.push({ ...edge, label: t("lowest"), value: extreme(Math.min) });
+    series.push({ ...edge, label: t("highest"), value: extreme(Math.max) });
     const first = 1 + index * 3;
     bands.push({ series: [first + 2, first + 1], fill });
   }

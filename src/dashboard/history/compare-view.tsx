@@ -5,7 +5,7 @@ import type { OfficeHistoryDocument } from "#office/history/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";
 import { RadioButtons, Select } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";
 import { spanParameters } from "./history.ts";
 import { type ChartPeriod, PERIODS, PeriodChoice } from "./period.tsx";
@@ -20,7 +20,7 @@ const RETRY_MS = 5_000;
 
 /** The history of all rooms for one kind of reading. */
 export function CompareView({ office }: { readonly office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [chosen, setChosen] = useState<RoomKind>();
   const [period, setPeriod] = useState<ChartPeriod>({ length: "week" });
   const [order, setOrder] = useState<RoomOrder>("name");
@@ -41,13 +41,13 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
   return (
     <section class="compare" aria-labelledby="compare-title">
       <div class="title">
-        <h2 id="compare-title">{texts.compareRooms}</h2>
-        <a href="#/">{texts.showCards}</a>
+        <h2 id="compare-title">{t("compareRooms")}</h2>
+        <a href="#/">{t("showCards")}</a>
       </div>
       <div class="controls">
         <RadioButtons<RoomKind>
-          title={texts.measurement}
-          options={kinds.map((one) => [one, texts.kinds[one]])}
+          title={t("measurement")}
+          options={kinds.map((one) => [one, t(`${one}.title`, { ns: "kinds" })])}
           selected={kind}
           onSelect={setChosen}
         />
@@ -55,21 +55,22 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
       </div>
       <div class="controls">
         <label>
-          {texts.sortBy}{" "}
+          {t("sortBy")}{" "}
           <Select<RoomOrder>
-            options={[
-              ["name", texts.roomColumn],
-              ...FIGURES.map((one) => [one, texts[one]] as const),
-            ]}
+            options={[["name", t("roomColumn")], ...FIGURES.map((one) => [one, t(one)] as const)]}
             choose={setOrder}
           />
         </label>
-        <CsvButton path={path} name={`rooms-${kind}`} text={texts.downloadCsv(texts.allRooms)} />
+        <CsvButton
+          path={path}
+          name={`rooms-${kind}`}
+          text={t("downloadCsv", { room: t("allRooms") })}
+        />
       </div>
       <div class="panel" aria-busy={answer === undefined}>
-        {history?.complete === false && <p role="status">{texts.historyStates.fetching}</p>}
+        {history?.complete === false && <p role="status">{t("historyStates.fetching")}</p>}
         {strips ?? (
-          <p class="muted">{answer?.ok === false ? errorText(answer, texts) : texts.loading}</p>
+          <p class="muted">{answer?.ok === false ? errorText(answer, t) : t("loading")}</p>
         )}
       </div>
       <SpaceNote />

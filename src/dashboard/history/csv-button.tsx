@@ -1,11 +1,11 @@
 import { useState } from "preact/hooks";
 import { errorText, resultOf, signedFetch } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** Saves the answer to `path` as a file. `name` has no ending. */
 export function CsvButton({ path, name, text }: { path: string; name: string; text: string }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [error, setError] = useState("");
   const [isBusy, setBusy] = useState(false);
   const save = async () => {
@@ -18,7 +18,7 @@ export function CsvButton({ path, name, text }: { path: string; name: string; te
     setBusy(false);
     if (file === undefined) {
       const result = await resultOf(request);
-      return setError(result.ok ? texts.noAnswer : errorText(result, texts));
+      return setError(result.ok ? t("noAnswer") : errorText(result, t));
     }
 
     const link = document.createElement("a");

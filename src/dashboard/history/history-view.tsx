@@ -3,7 +3,7 @@ import { nodeNowMs } from "../browser/node-clock.ts";
 import { useInterval } from "../browser/use-now.ts";
 import { RadioButtons, Select, SmallButton } from "../parts/controls.tsx";
 import { type ReadingKind, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";
 import { CsvButton } from "./csv-button.tsx";
 import { type ChartQuery, historyHref, loadSeries, sinceFirstPoint } from "./history.ts";
@@ -43,7 +43,7 @@ type Loaded = readonly ChartLine[] | "loading" | "failed" | "empty";
 
 /** A chart of one of the measurements, with its controls. */
 export function History({ measurements, others }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [chosen, setChosen] = useState("");
   const { title, kind, source } =
     measurements.find((one) => one.title === chosen) ?? measurements[0];
@@ -60,18 +60,18 @@ export function History({ measurements, others }: Props) {
   return (
     <section class="history" aria-labelledby="history-title">
       <h2 id="history-title" class="visually-hidden">
-        {texts.history}
+        {t("history")}
       </h2>
       <div class="panel chart-panel" aria-busy={loaded === "loading"}>
         {typeof loaded === "string" ? (
-          <p class="muted">{texts.historyStates[loaded]}</p>
+          <p class="muted">{t(`historyStates.${loaded}`)}</p>
         ) : (
           <Chart kind={kind} lines={loaded} span={span} />
         )}
       </div>
       <div class="controls">
         <RadioButtons
-          title={texts.measurement}
+          title={t("measurement")}
           options={measurements.map((one) => [one.title, one.title])}
           selected={title}
           onSelect={setChosen}
@@ -88,9 +88,9 @@ export function History({ measurements, others }: Props) {
         {others.length > 0 && (
           <Compare others={others} compared={compared} onChange={setCompared} />
         )}
-        {others.length > 0 && <a href="#/compare">{texts.compareRooms}</a>}
+        {others.length > 0 && <a href="#/compare">{t("compareRooms")}</a>}
         <label>
-          {texts.interval}{" "}
+          {t("interval")}{" "}
           <Select
             value={stepS}
             options={intervals.map((value) => [value, intervalText(value)])}
@@ -102,7 +102,7 @@ export function History({ measurements, others }: Props) {
             key={`${one.of} ${one.key}`}
             path={historyHref({ ...query, ...one })}
             name={`${one.key}-${query.kind}`}
-            text={texts.downloadCsv(one.name)}
+            text={t("downloadCsv", { room: one.name })}
           />
         ))}
       </div>
@@ -161,17 +161,17 @@ interface CompareProps {
 }
 
 function Compare({ others, compared, onChange }: CompareProps) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const available = others
     .filter((name) => !compared.includes(name))
     .map((name) => [name, roomName(name)] as const);
   return (
     <fieldset class="radio-buttons">
-      <legend>{texts.compareWith}</legend>
+      <legend>{t("compareWith")}</legend>
       {compared.map((name) => (
         <SmallButton
           key={name}
-          aria-label={texts.removeRoom(roomName(name))}
+          aria-label={t("removeRoom", { room: roomName(name) })}
           onClick={() => onChange(compared.filter((other) => other !== name))}
         >
           {roomName(name)} ×
@@ -179,9 +179,9 @@ function Compare({ others, compared, onChange }: CompareProps) {
       ))}
       {compared.length < LINES_MAX - 1 && available.length > 0 && (
         <Select
-          aria-label={texts.compareWith}
+          aria-label={t("compareWith")}
           value=""
-          options={[["", `${texts.compareWith} …`], ...available]}
+          options={[["", `${t("compareWith")} …`], ...available]}
           choose={(room) => onChange([...compared, room])}
         />
       )}
@@ -191,25 +191,26 @@ function Compare({ others, compared, onChange }: CompareProps) {
 
 /** The chart's data for people who can't see the chart. */
 function DataTable({ lines, kind }: { lines: readonly ChartLine[]; kind: ReadingKind }) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const [open, setOpen] = useState(false);
   const text = (value: number | null) =>
     value === null ? "–" : format.mean(kind, format.toUserUnit(kind, value));
   return (
     <details class="as-table" onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary class="small">{texts.asTable}</summary>
+      <summary class="small">{t("asTable")}</summary>
       {open &&
         lines.map(({ name, series }) => (
           <table key={name}>
             <caption>
-              {name}, {texts.kinds[kind]}
+              {name}, {t(`${kind}.title`, { ns: "kinds" })}
             </caption>
             <thead>
               <tr>
-                <th scope="col">{texts.time}</th>
-                <th scope="col">{texts.average}</th>
-                <th scope="col">{texts.lowest}</th>
-                <th scope="col">{texts.highest}</th>
+                <th scope="col">{t("time")}</th>
+                <th scope="col">{t("average")}</th>
+                <th scope="col">{t("lowest")}</th>
+                <th scope="col">{t("highest")}</th>
               </tr>
             </thead>
             <tbody>

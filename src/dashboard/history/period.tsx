@@ -2,7 +2,7 @@ import "./period.css";
 import { useMemo } from "preact/hooks";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { RadioButtons, SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 export const PERIODS = {
   hour: { spanS: 3_600, stepS: 60 },
@@ -29,7 +29,7 @@ interface Props {
 
 /** The length of a period, and its last day with buttons for earlier and later. */
 export function PeriodChoice({ period, onChange }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const { spanS, stepS } = PERIODS[period.length];
   const nowS = nodeNowMs() / 1_000;
   const endS = period.endS ?? Math.ceil(nowS / stepS) * stepS;
@@ -40,8 +40,8 @@ export function PeriodChoice({ period, onChange }: Props) {
     () => (
       <input
         type="date"
-        aria-label={texts.lastDay}
-        title={texts.lastDay}
+        aria-label={t("lastDay")}
+        title={t("lastDay")}
         min={FIRST_DAY}
         value={lastDay}
         onChange={({ currentTarget: { value } }) => {
@@ -49,27 +49,27 @@ export function PeriodChoice({ period, onChange }: Props) {
         }}
       />
     ),
-    [period, lastDay, texts],
+    [period, lastDay, t],
   );
 
   return (
     <div class="period-choice">
       <RadioButtons
-        title={texts.period}
+        title={t("period")}
         options={(Object.keys(PERIODS) as ChartPeriod["length"][]).map((one) => [
           one,
-          texts.periods[one],
+          t(`periods.${one}`),
         ])}
         selected={period.length}
         onSelect={(length) => onChange({ ...period, length })}
       />
       <div>
-        <SmallButton aria-label={texts.earlier} onClick={() => endAt(endS - spanS)}>
+        <SmallButton aria-label={t("earlier")} onClick={() => endAt(endS - spanS)}>
           ‹
         </SmallButton>
         {field}
         <SmallButton
-          aria-label={texts.later}
+          aria-label={t("later")}
           disabled={period.endS === undefined}
           onClick={() => endAt(endS + spanS)}
         >

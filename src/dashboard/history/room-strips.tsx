@@ -7,7 +7,7 @@ import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { figuresOfPoints } from "#office/history/shared/point-figures";
 import { roomHref } from "../browser/route.ts";
 import { compareNames, roomText } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 export const FIGURES = ["lowest", "average", "highest"] as const;
 export type RoomOrder = "name" | (typeof FIGURES)[number];
@@ -26,10 +26,11 @@ interface Props {
 
 /** A row for each room. Pointing at a time shows the values of all rooms at that time. */
 export function RoomStrips({ history, order }: Props) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const [pointed, setPointed] = useState<number>();
-  const { rows, scale, steps, timeOf } = useMemo(() => stripsOf(history), [history, texts]);
-  if (rows.length === 0) return <p class="muted">{texts.historyStates.empty}</p>;
+  const { rows, scale, steps, timeOf } = useMemo(() => stripsOf(history), [history, t]);
+  if (rows.length === 0) return <p class="muted">{t("historyStates.empty")}</p>;
 
   const text = (value?: number) =>
     value === undefined ? "–" : format.mean(history.kind, format.toUserUnit(history.kind, value));
@@ -49,13 +50,13 @@ export function RoomStrips({ history, order }: Props) {
         {text(scale.low)} <i style={{ background: `linear-gradient(to right, ${COLOURS})` }} />{" "}
         {text(scale.high)}{" "}
         <span>
-          <i class="strip" /> {texts.noData}
+          <i class="strip" /> {t("noData")}
         </span>
       </p>
       <table>
         <thead>
           <tr>
-            <th scope="col">{texts.roomColumn}</th>
+            <th scope="col">{t("roomColumn")}</th>
             <th scope="col" class="times">
               {times.map((at) => (
                 <span key={at}>{format.dateTime(at)}</span>
@@ -63,7 +64,7 @@ export function RoomStrips({ history, order }: Props) {
             </th>
             {FIGURES.map((one) => (
               <th key={one} scope="col">
-                {texts[one]}
+                {t(one)}
               </th>
             ))}
           </tr>

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { loadSeries, type RoomSeries, type SeriesPoint, sinceFirstPoint } from "./history.ts";
 
 const DAY_S = 86_400;
@@ -40,7 +40,8 @@ type Subject = Pick<Props, "room" | "kind">;
 export function Sparkline({ room, kind, current, target }: Props) {
   const container = useRef<HTMLDivElement>(null);
   const series = useRecentSeries({ room, kind }, container);
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const nowS = nodeNowMs() / 1_000;
   const past = (series?.points ?? []).filter(([atS]) => atS > nowS - DAY_S && atS < nowS);
   const points = current === undefined ? past : withCurrent(past, series, nowS, current);
@@ -53,7 +54,10 @@ export function Sparkline({ room, kind, current, target }: Props) {
           viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
           preserveAspectRatio="none"
           role="img"
-          aria-label={texts.dayRange(text(Math.min(...values)), text(Math.max(...values)))}
+          aria-label={t("dayRange", {
+            lowest: text(Math.min(...values)),
+            highest: text(Math.max(...values)),
+          })}
         >
           <Lines points={points} nowS={nowS} target={target} />
         </svg>

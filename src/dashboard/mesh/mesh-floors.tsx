@@ -5,9 +5,9 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { arcPath, type PiLink } from "./mesh-layout.ts";
-import { lookClass, type PicturedPi, PiLabel, PiSign, useMeshTexts } from "./pictured-pi.tsx";
+import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
 
 interface Props {
   readonly pis: readonly PicturedPi[];
@@ -21,8 +21,8 @@ interface Props {
  * radio buttons, so they are one stop for the Tab key, and the arrow keys move between them.
  */
 export function MeshFloors({ pis, links, rooms, actionOf }: Props) {
-  const { texts } = useLocale();
-  const meshTexts = useMeshTexts();
+  const t = useTexts("common");
+  const tMesh = useTexts("mesh");
   const [chosenId, choose] = useState("");
   const chosen = pis.find(({ pi }) => pi.id === chosenId) ?? pis.find(({ isServing }) => isServing);
   const from = chosen?.pi.id ?? "";
@@ -32,12 +32,12 @@ export function MeshFloors({ pis, links, rooms, actionOf }: Props) {
   const field = useRef<HTMLDivElement>(null);
   const paths = useLinkPaths(field, from, neighbours);
 
-  const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), texts))].sort(
+  const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), t))].sort(
     ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
   );
   const dot = (pictured: PicturedPi) => {
     const { id, name, room } = pictured.pi;
-    const label = `${name}, ${roomName(room)}, ${meshTexts.looks[pictured.look]}`;
+    const label = `${name}, ${roomName(room)}, ${tMesh(`looks.${pictured.look}`)}`;
     const role = neighbours.includes(id) ? " is-neighbour" : "";
     return (
       <span key={id} class="pi-dot">
@@ -58,11 +58,11 @@ export function MeshFloors({ pis, links, rooms, actionOf }: Props) {
   };
   return (
     <>
-      <p class="note mesh-hint">{meshTexts.choosePi}</p>
+      <p class="note mesh-hint">{tMesh("choosePi")}</p>
       <div class="mesh-floors" ref={field}>
         {floors.map(([title, onFloor]) => (
           <fieldset key={title}>
-            {floors.length > 1 && <legend>{title || texts.noFloor}</legend>}
+            {floors.length > 1 && <legend>{title || t("noFloor")}</legend>}
             {onFloor.map(dot)}
           </fieldset>
         ))}

@@ -1,4 +1,5 @@
 import { useShared } from "../browser/shared.ts";
+import { useTexts } from "../texts/locale.ts";
 import "./mesh-picture.css";
 import type { ComponentChildren } from "preact";
 import { groupBy } from "#base/group-by";
@@ -9,7 +10,7 @@ import { compareNames } from "../texts/format.ts";
 import { MeshFloors } from "./mesh-floors.tsx";
 import { type PiLink, RING_PIS_MAX, workingLinks } from "./mesh-layout.ts";
 import { MeshRing } from "./mesh-ring.tsx";
-import { type PicturedPi, type PiLook, useMeshTexts } from "./pictured-pi.tsx";
+import type { PicturedPi, PiLook } from "./pictured-pi.tsx";
 
 /** Both halves of a cut network. A Pi can't tell a cut from dead Pis, but the demo can. */
 export interface DividedMesh {
@@ -36,7 +37,7 @@ interface Props {
 /** The mesh as the serving Pi knows it now: all Pis, their links, and whether they agree. */
 export function MeshPicture({ office, actionOf, divided, newLinks }: Props) {
   const { nodes, mesh } = office;
-  const texts = useMeshTexts();
+  const t = useTexts("mesh");
   const problems = useProblems();
   const isLost = useShared(isOfficeLost);
   const sorted = [...nodes.values()].sort(
@@ -70,20 +71,32 @@ export function MeshPicture({ office, actionOf, divided, newLinks }: Props) {
   const offline = pis.filter(({ look }) => look === "lost" || look === "stopped").length;
   const agreement = isLost ? "no-answer" : mesh.agreement.state;
   return (
-    <section class="panel mesh-picture" aria-label={texts.picture}>
+    <section class="panel mesh-picture" aria-label={t("picture")}>
       <div class="mesh-summary">
         {divided && !isLost ? (
           <Agreement state="differing" title={divided.title} help={divided.help} />
         ) : (
           <Agreement
             state={agreement}
-            title={texts.agreement[agreement](mesh.agreement.agreeing)}
-            help={texts.agreementHelp[agreement]}
+            title={
+              agreement === "all-agree" && mesh.agreement.agreeing === 2
+                ? t("agreement.both-agree")
+                : t(`agreement.${agreement}`, { count: mesh.agreement.agreeing })
+            }
+            help={t(`agreementHelp.${agreement}`)}
           />
         )}
         <p class="mesh-count">
-          <span>{texts.summary(pis.length, links.length, offline)}</span>{" "}
-          {fresh.length > 0 && <span class="mesh-new">{texts.newLinks(fresh.length)}</span>}
+          <span>
+            {t(offline > 0 ? "summaryWithOffline" : "summary", {
+              count: pis.length,
+              links: links.length,
+              offline,
+            })}
+          </span>{" "}
+          {fresh.length > 0 && (
+            <span class="mesh-new">{t("newLinks", { count: fresh.length })}</span>
+          )}
         </p>
       </div>
       {pis.length <= RING_PIS_MAX ? (

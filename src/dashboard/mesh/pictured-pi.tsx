@@ -1,9 +1,7 @@
 import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref } from "../browser/route.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
-import { meshEnglish } from "./mesh-english.ts";
-import { meshPortuguese } from "./mesh-portuguese.ts";
+import { useTexts } from "../texts/locale.ts";
 
 export type PiLook = "working" | "attention" | "lost" | "stopped";
 
@@ -18,25 +16,23 @@ export interface PicturedPi {
   readonly neighbours: readonly string[];
 }
 
-export function useMeshTexts() {
-  return useLocale().settings.language === "pt" ? meshPortuguese : meshEnglish;
-}
-
 export function lookClass({ look, isServing }: PicturedPi): string {
   return `is-${look}${isServing ? " is-serving" : ""}`;
 }
 
 /** The name, room and state of a Pi. Screen readers also hear its links. */
 export function PiLabel({ pictured }: { pictured: PicturedPi }) {
-  const texts = useMeshTexts();
+  const t = useTexts("mesh");
   const { pi, look, half, isServing, neighbours } = pictured;
-  const state = half && look === "working" ? texts.inHalf(half) : texts.looks[look];
+  const state = half && look === "working" ? t("inHalf", { half }) : t(`looks.${look}`);
   return (
     <a class={`pi-label ${lookClass(pictured)}`} href={piHref(pi.id)}>
       <b>{pi.name}</b> <span class="pi-room">{roomName(pi.room)}</span>{" "}
       {(look !== "working" || !isServing) && <span class="pi-look">{state} </span>}
-      {isServing && <span class="pi-serving">{texts.serving} </span>}
-      {neighbours.length > 0 && <span class="visually-hidden">{texts.linkedTo(neighbours)}</span>}
+      {isServing && <span class="pi-serving">{t("serving")} </span>}
+      {neighbours.length > 0 && (
+        <span class="visually-hidden">{t("linkedTo", { names: neighbours.join(", ") })}</span>
+      )}
     </a>
   );
 }

@@ -7,8 +7,7 @@ import { Form } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { canHaveOwner, giveHost } from "../people/name-requests.tsx";
 import { knownName } from "../people/registration.ts";
-import { useLocale } from "../texts/locale.ts";
-import { useNetworkTexts } from "./network-texts.ts";
+import { useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly host: HostDocument;
@@ -19,8 +18,8 @@ interface Props {
 
 /** Lets an administrator name a host, watch it, and say whose it is. */
 export function HostForms({ host, people, close }: Props) {
-  const { texts } = useLocale();
-  const words = useNetworkTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("network");
   const listId = useId();
   const { mac, person } = host;
   const [name, setName] = useState(host.name ?? "");
@@ -38,12 +37,12 @@ export function HostForms({ host, people, close }: Props) {
   const give = ({ owner = "" }) => closing(giveHost(mac, knownName(owner, people) ?? owner));
   return (
     <div class="host-forms">
-      <Form button={texts.save} submit={saveLabel}>
+      <Form button={tCommon("save")} submit={saveLabel}>
         <label>
-          {words.hostName}
+          {t("hostName")}
           <input
             value={name}
-            placeholder={words.nameExample}
+            placeholder={t("nameExample")}
             maxLength={HOST_NAME_LENGTH_MAX}
             autocomplete="off"
             required={isWatched}
@@ -58,27 +57,27 @@ export function HostForms({ host, people, close }: Props) {
               checked={isWatched}
               onChange={(event) => setWatched(event.currentTarget.checked)}
             />
-            {words.watch}
+            {t("watch")}
           </label>
         )}
       </Form>
       {person !== undefined && (
         <Form
-          button={words.takeFrom(person)}
-          question={words.confirmTaking(person)}
+          button={t("takeFrom", { name: person })}
+          question={t("confirmTaking", { name: person })}
           submit={() => closing(change([phoneChange(mac)]))}
         >
-          <p class="muted">{words.belongsTo(person)}</p>
+          <p class="muted">{t("belongsTo", { name: person })}</p>
         </Form>
       )}
       {person === undefined && canHaveOwner(host) && (
-        <Form button={words.give} submit={give}>
+        <Form button={t("give")} submit={give}>
           <label>
-            {words.owner}
+            {t("owner")}
             <input
               name="owner"
               list={listId}
-              placeholder={words.ownerHelp}
+              placeholder={t("ownerHelp")}
               maxLength={NAME_LENGTH_MAX}
               autocomplete="off"
               required
@@ -89,7 +88,7 @@ export function HostForms({ host, people, close }: Props) {
               <option key={one} value={one} />
             ))}
           </datalist>
-          <p class="note">{words.givingHelp}</p>
+          <p class="note">{t("givingHelp")}</p>
         </Form>
       )}
     </div>

@@ -5,10 +5,8 @@ import { may, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { makerOf, namesOf } from "../people/hosts.ts";
 import { NameRequest } from "../people/name-requests.tsx";
-import { usePeopleTexts } from "../people/people-texts.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { HostForms } from "./host-forms.tsx";
-import { useNetworkTexts } from "./network-texts.ts";
 
 interface Props {
   readonly host: HostDocument;
@@ -17,21 +15,21 @@ interface Props {
 }
 
 export const HostRow = memo(({ host, people }: Props) => {
-  const { texts } = useLocale();
-  const words = useNetworkTexts();
+  const t = useTexts("common");
+  const tNetwork = useTexts("network");
   const isAdministrator = may(useUser(), "administer");
   const [isOpen, setOpen] = useState(false);
-  const [name, ...otherNames] = namesOf(host, texts);
+  const [name, ...otherNames] = namesOf(host, t);
   const source = nameSource(host);
   return (
     <li class={host.state}>
       <div class="host-name">
-        <h3 class={name === undefined ? "unnamed" : undefined}>{name ?? texts.unknownDevice}</h3>
-        {host.pi !== undefined && <span class="tag">{texts.found.pi}</span>}
-        {host.new && <span class="tag">{words.isNew}</span>}
-        {host.watched && <span class="tag">{words.watched}</span>}
+        <h3 class={name === undefined ? "unnamed" : undefined}>{name ?? t("unknownDevice")}</h3>
+        {host.pi !== undefined && <span class="tag">{t("found.pi")}</span>}
+        {host.new && <span class="tag">{tNetwork("isNew")}</span>}
+        {host.watched && <span class="tag">{tNetwork("watched")}</span>}
         <p class="note">
-          {[...otherNames, source && words.nameSources[source], makerOf(host, texts)]
+          {[...otherNames, source && tNetwork(`nameSources.${source}`), makerOf(host, t)]
             .filter(Boolean)
             .join(" · ")}
         </p>
@@ -45,7 +43,7 @@ export const HostRow = memo(({ host, people }: Props) => {
       <HostState host={host} />
       {isAdministrator && (
         <SmallButton aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-          {isOpen ? texts.close : words.edit}
+          {isOpen ? t("close") : tNetwork("edit")}
         </SmallButton>
       )}
       {isAdministrator && <NameRequest host={host} />}
@@ -63,20 +61,31 @@ function nameSource({ name, device, found }: HostDocument) {
 }
 
 function HostState({ host }: { host: HostDocument }) {
-  const { texts, format } = useLocale();
-  const words = useNetworkTexts();
-  const { unknown, lastSeen } = usePeopleTexts();
+  const { format } = useLocale();
+  const t = useTexts("common");
+  const tNetwork = useTexts("network");
+  const tPeople = useTexts("people");
   const { state, reason, last_seen: seen, shared, router, watched } = host;
   // A router counts as shared only so that nobody can register it.
   const showsShared = shared && !router && reason !== "shared-address";
   return (
     <p class="host-state muted">
-      {state === "here" && <b class="state">● {words.here}</b>}
-      {state === "gone" && <span class={watched ? "state bad" : undefined}>○ {words.gone}</span>}
-      {state === "unknown" && <span>{unknown(reason && texts.reasons[reason])}</span>}
-      {state !== "here" && seen !== null && ` · ${lastSeen(format.pastTime(seen))}`}
-      {host.first_seen && ` · ${words.firstSeen(format.pastTime(host.first_seen))}`}
-      {showsShared && ` · ${texts.reasons["shared-address"]}`}
+      {state === "here" && <b class="state">● {tNetwork("here")}</b>}
+      {state === "gone" && (
+        <span class={watched ? "state bad" : undefined}>○ {tNetwork("gone")}</span>
+      )}
+      {state === "unknown" && (
+        <span>
+          {reason
+            ? tPeople("unknownBecause", { reason: t(`reasons.${reason}`) })
+            : tPeople("unknown")}
+        </span>
+      )}
+      {state !== "here" &&
+        seen !== null &&
+        ` · ${tPeople("lastSeen", { time: format.pastTime(seen) })}`}
+      {host.first_seen && ` · ${tNetwork("firstSeen", { time: format.pastTime(host.first_seen) })}`}
+      {showsShared && ` · ${t("reasons.shared-address")}`}
     </p>
   );
 }

@@ -8,9 +8,8 @@ import { may, useUser } from "../connection/user.ts";
 import { RadioButtons, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { findHosts, isUnknownDevice, sortedHosts } from "../people/hosts.ts";
 import { compareNames } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { HostRow } from "./host-row.tsx";
-import { useNetworkTexts } from "./network-texts.ts";
 import { Subnets } from "./subnets.tsx";
 
 /** Rows to show at first, and to add with each tap. A phone draws them without a pause. */
@@ -32,8 +31,8 @@ interface Props {
 
 /** The hosts on the office network, and the subnets that the Pis cover. */
 export function NetworkView({ office, ...start }: Props) {
-  const { texts } = useLocale();
-  const words = useNetworkTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("network");
   const isAdministrator = may(useUser(), "administer");
   const [text, setText] = useState(start.text);
   const [filter, setFilter] = useState(start.filter);
@@ -41,23 +40,25 @@ export function NetworkView({ office, ...start }: Props) {
   const hosts = useMemo(() => sortedHosts(office.network.values()), [office.network]);
   const found = useMemo(() => {
     const sorted = filter === "newest" || filter === "unknown" ? newestFirst(hosts) : hosts;
-    return findHosts(text, sorted.filter(FILTERS[filter]), texts);
-  }, [text, hosts, filter, texts]);
+    return findHosts(text, sorted.filter(FILTERS[filter]), tCommon);
+  }, [text, hosts, filter, tCommon]);
   const people = useMemo(() => [...office.people.keys()].sort(compareNames), [office.people]);
   const isNarrowed = text !== "" || filter !== "all";
 
   return (
     <section class="network" aria-labelledby="network-title">
       <div class="title">
-        <h2 id="network-title">{texts.tabs.network}</h2>
-        <p class="muted">{words.counts(hosts.length, hosts.filter(FILTERS.here).length)}</p>
+        <h2 id="network-title">{tCommon("tabs.network")}</h2>
+        <p class="muted">
+          {t("counts", { count: hosts.length, here: hosts.filter(FILTERS.here).length })}
+        </p>
       </div>
       <Subnets subnets={[...office.subnets.values()]} />
       <div class="host-search">
         <input
           type="search"
-          aria-label={words.searchHelp}
-          placeholder={words.searchHelp}
+          aria-label={t("searchHelp")}
+          placeholder={t("searchHelp")}
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}
@@ -68,14 +69,14 @@ export function NetworkView({ office, ...start }: Props) {
           }}
         />
         <RadioButtons<HostFilter>
-          title={words.show}
-          options={HOST_FILTERS.map((one) => [one, words.filters[one]] as const)}
+          title={t("show")}
+          options={HOST_FILTERS.map((one) => [one, t(`filters.${one}`)] as const)}
           selected={filter}
           onSelect={setFilter}
         />
       </div>
       <p class={found.length === 0 ? "empty" : "visually-hidden"} role="status">
-        {hosts.length === 0 ? words.noHosts : isNarrowed && words.found(found.length)}
+        {hosts.length === 0 ? t("noHosts") : isNarrowed && t("found", { count: found.length })}
       </p>
       {found.length > 0 && (
         <ul class="hosts">
@@ -87,15 +88,15 @@ export function NetworkView({ office, ...start }: Props) {
       {found.length > rows && (
         <p class="actions">
           <SecondaryButton onClick={() => setRows(rows + ROWS_PER_STEP)}>
-            {words.showMore}
+            {t("showMore")}
           </SecondaryButton>
-          <span class="muted">{words.shown(rows, found.length)}</span>
+          <span class="muted">{t("shown", { shown: rows, all: found.length })}</span>
         </p>
       )}
       {!isAdministrator && (
         <p class="muted">
-          {words.whatAdministratorsDo}{" "}
-          <SmallButton onClick={askToSignIn}>{texts.signIn}</SmallButton>
+          {t("whatAdministratorsDo")}{" "}
+          <SmallButton onClick={askToSignIn}>{tCommon("signIn")}</SmallButton>
         </p>
       )}
     </section>

@@ -7,7 +7,7 @@ import { BreakableMesh } from "../demo/breakable-mesh.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { compareNames, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { UpdateNews } from "../updates/update-news.tsx";
 import { UpdateSettings } from "../updates/update-settings.tsx";
 import { useUpdates } from "../updates/use-updates.ts";
@@ -20,7 +20,7 @@ interface PiProps {
 
 /** All Pis, one in a row. Those that need attention come first. */
 export function PiList({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const pis = [...office.nodes.values()].sort((left, right) => compareNames(left.name, right.name));
   const problems = useProblems();
   const needsAttention = ({ id }: NodeDocument) => problems.about("pi", id).length > 0;
@@ -33,13 +33,13 @@ export function PiList({ office }: { office: LiveOffice }) {
       {updates && <UpdateNews office={office} updates={updates} />}
       <BreakableMesh office={office} />
       <div class="title">
-        <h2>{isTroubled ? texts.needsAttention : texts.allWell}</h2>
-        <a href={ADD_PI_HREF}>{texts.addPi}</a>
+        <h2>{isTroubled ? t("needsAttention") : t("allWell")}</h2>
+        <a href={ADD_PI_HREF}>{t("addPi")}</a>
       </div>
       <Rows pis={faulty} />
-      {isTroubled && working.length > 0 && <h2 class="title">{texts.workingPis}</h2>}
+      {isTroubled && working.length > 0 && <h2 class="title">{t("workingPis")}</h2>}
       <Rows pis={working} />
-      {pis.length <= 1 && <p class="empty">{texts.noOtherPis}</p>}
+      {pis.length <= 1 && <p class="empty">{t("noOtherPis")}</p>}
       <UpdateSettings office={office} updates={updates} refresh={refreshUpdates} />
       <Details office={office} />
     </>
@@ -73,22 +73,23 @@ const Row = memo(function PiRow({ pi }: PiProps) {
 });
 
 export function PiState({ pi: { state } }: PiProps) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const isOnline = state === "alive";
   return (
     <span class={isOnline ? "state" : "state bad"}>
-      <span aria-hidden="true">{isOnline ? "●" : "✕"}</span> {texts.nodeStates[state]}
+      <span aria-hidden="true">{isOnline ? "●" : "✕"}</span> {t(`nodeStates.${state}`)}
     </span>
   );
 }
 
 /** Says why a Pi needs attention. */
 export function Problems({ pi: { id, state, age_s: ageS, receivedMs } }: PiProps) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const offline = useTimedText((nowMs) =>
     state === "alive"
       ? ""
-      : texts.offlineSince[state](format.ago(currentAge(ageS, receivedMs, nowMs))),
+      : t(`offlineSince.${state}`, { ago: format.ago(currentAge(ageS, receivedMs, nowMs)) }),
   );
   return (
     <>
@@ -100,14 +101,14 @@ export function Problems({ pi: { id, state, age_s: ageS, receivedMs } }: PiProps
 
 /** For developers. */
 function Details({ office: { mesh } }: { office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   return (
     <details class="details">
-      <summary class="small">{texts.details}</summary>
+      <summary class="small">{t("details")}</summary>
       <Facts
         facts={[
-          [texts.syncCheck, mesh.digest.slice(0, DIGEST_SHOWN)],
-          [texts.officeId, mesh.mesh],
+          [t("syncCheck"), mesh.digest.slice(0, DIGEST_SHOWN)],
+          [t("officeId"), mesh.mesh],
         ]}
       />
     </details>

@@ -11,7 +11,8 @@ import { DeviceList } from "../devices/device-list.tsx";
 import { placed, RoomNames } from "../devices/room-choice.tsx";
 import { Rename } from "../forms/rename.tsx";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 import { PiUpdate } from "../updates/pi-update.tsx";
 import { Facts, PiState, Problems } from "./pi-list.tsx";
 import { RemovePi } from "./remove-pi.tsx";
@@ -27,14 +28,14 @@ interface Props {
 
 /** One Pi, found by its id or name. Any Pi can serve this page. */
 export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: string }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [removal, setRemoval] = useState("");
   const pi =
     office.nodes.get(idOrName) ?? [...office.nodes.values()].find(({ name }) => name === idOrName);
   if (pi === undefined || removal !== "") {
     return (
       <p class="empty" role="status">
-        {removal || texts.noSuchPi} <a href="#/pis">{texts.allPis}</a>
+        {removal || t("noSuchPi")} <a href="#/pis">{t("allPis")}</a>
       </p>
     );
   }
@@ -42,12 +43,12 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
     <div key={pi.id} class="pi-page">
       <section aria-labelledby="pi-title">
         <div class="title">
-          <a href="#/pis">‹ {texts.allPis}</a>
+          <a href="#/pis">‹ {t("allPis")}</a>
           <h2 id="pi-title">{pi.name}</h2>
           <PiState pi={pi} />
           <a href={roomHref(pi.room)}>{roomName(pi.room)}</a>
           <span class="muted">
-            {texts.version} {pi.version}
+            {t("version")} {pi.version}
           </span>
         </div>
         <Problems pi={pi} />
@@ -64,7 +65,7 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
 
 /** The name and room of a Pi. They take precedence over its configuration file. */
 function RenamePi({ office, pi }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const lengthMax = NAME_LENGTH_MAX;
   const save = ({ name = "", room = "" }) => {
     const place = placed(room || roomName(pi.room), office);
@@ -74,10 +75,10 @@ function RenamePi({ office, pi }: Props) {
   return (
     <>
       <Rename
-        title={texts.renamePi}
+        title={t("renamePi")}
         fields={[
-          { key: "name", label: texts.name, value: pi.name, lengthMax },
-          { key: "room", label: texts.room, value: roomName(pi.room), lengthMax, list: "rooms" },
+          { key: "name", label: t("name"), value: pi.name, lengthMax },
+          { key: "room", label: t("room"), value: roomName(pi.room), lengthMax, list: "rooms" },
         ]}
         save={save}
       />
@@ -88,40 +89,41 @@ function RenamePi({ office, pi }: Props) {
 
 /** The results of `doctor`, as the Pi last published them. */
 function Findings({ pi }: Pick<Props, "pi">) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [findings] = usePolled<readonly FindingDocument[]>(`/v1/doctor/${pi.id}`, FINDINGS_MS, []);
   return (
     <section aria-labelledby="checks-title">
-      <h2 id="checks-title">{texts.checks}</h2>
+      <h2 id="checks-title">{t("checks")}</h2>
       <ul class="panel findings">
         {findings.map(({ check, state, says, mend }) => (
           <li key={`${check} ${says}`} class={state}>
-            <span role="img" aria-label={texts.checkStates[state]}>
+            <span role="img" aria-label={t(`checkStates.${state}`)}>
               {SIGNS[state]}
             </span>
             <span>
-              <b>{texts.checkNames[check] ?? check}</b>: {says}
+              <b>{optionalText(t, "checkNames", check) ?? check}</b>: {says}
             </span>
             {mend !== undefined && <p class="muted">{mend}</p>}
           </li>
         ))}
       </ul>
-      <p class="note">{pi.state === "alive" ? texts.checksHelp : texts.checksOld}</p>
+      <p class="note">{pi.state === "alive" ? t("checksHelp") : t("checksOld")}</p>
     </section>
   );
 }
 
 function Details({ office: { mesh }, pi }: Props) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const rttMs = mesh.links.find(({ id }) => id === pi.id)?.rtt_ms ?? null;
   return (
     <details class="details">
-      <summary class="small">{texts.details}</summary>
+      <summary class="small">{t("details")}</summary>
       <Facts
         facts={[
-          [texts.addresses, pi.api.join(", ")],
-          [texts.responseTime, rttMs === null ? "" : `${format.number(rttMs, 1)} ms`],
-          [texts.identity, pi.id],
+          [t("addresses"), pi.api.join(", ")],
+          [t("responseTime"), rttMs === null ? "" : `${format.number(rttMs, 1)} ms`],
+          [t("identity"), pi.id],
         ]}
       />
     </details>

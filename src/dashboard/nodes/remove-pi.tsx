@@ -9,7 +9,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { administer, errorText } from "../connection/requests.ts";
 import { Select, submitting } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly office: LiveOffice;
@@ -19,7 +19,7 @@ interface Props {
 
 /** Removes a Pi for good. Another one can take over its name, room and devices. */
 export function RemovePi({ office, pi, removed }: Props) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [successor, setSuccessor] = useState("");
   const [error, setError] = useState("");
   const [asked, setAsked] = useState<{ members: readonly MemberDocument[]; of: Dependants }>();
@@ -29,7 +29,8 @@ export function RemovePi({ office, pi, removed }: Props) {
   if (office.nodes.size <= 1) return null;
   const isOffline = pi.state !== "alive";
   const next = office.nodes.get(successor)?.name;
-  const button = successor === "" ? texts.removePi(pi.name) : texts.replacePi(pi.name);
+  const button =
+    successor === "" ? t("removePi", { name: pi.name }) : t("replacePi", { name: pi.name });
 
   const remove = (members: readonly MemberDocument[], keep: readonly string[]) =>
     administer(async (session, client) => {
@@ -44,18 +45,25 @@ export function RemovePi({ office, pi, removed }: Props) {
       const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
       await client.change(session, [history, ...changes]);
       const remaining = await removeLeftOut(leftOut, (part) => client.change(session, part));
-      if (remaining.length > 0) alert(texts.leftOutRemain);
+      if (remaining.length > 0) alert(t("leftOutRemain"));
 
       const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
       removed(
         next
-          ? texts.piReplaced(pi.name, next, roomName(pi.room), moved.join(", "))
-          : texts.piRemoved(pi.name),
+          ? t(moved.length > 0 ? "piReplacedWithDevices" : "piReplaced", {
+              name: pi.name,
+              next,
+              room: roomName(pi.room),
+              devices: moved.join(", "),
+            })
+          : t("piRemoved", { name: pi.name }),
       );
     });
 
   const begin = async () => {
-    const question = next ? texts.confirmReplacing(pi.name, next) : texts.confirmRemoval(pi.name);
+    const question = next
+      ? t("confirmReplacing", { name: pi.name, next })
+      : t("confirmRemoval", { name: pi.name });
     if (!confirm(question)) return;
 
     const found = await administer(async ({ send }) => {
@@ -73,7 +81,7 @@ export function RemovePi({ office, pi, removed }: Props) {
     }
 
     const result = found.ok ? await remove(found.document.members, []) : found;
-    if (!result.ok) setError(errorText(result, texts));
+    if (!result.ok) setError(errorText(result, t));
   };
 
   if (asked !== undefined) {
@@ -90,20 +98,17 @@ export function RemovePi({ office, pi, removed }: Props) {
   }
   return (
     <details class="details" open={isOffline}>
-      <summary class="small">{texts.removeOrReplace}</summary>
+      <summary class="small">{t("removeOrReplace")}</summary>
       <form class="panel" onSubmit={submitting(begin)}>
         <p>
-          {texts.replaceHelp} <a href={ADD_PI_HREF}>{texts.addPi}</a>
+          {t("replaceHelp")} <a href={ADD_PI_HREF}>{t("addPi")}</a>
         </p>
         <p class="actions">
           <Select
-            aria-label={texts.successor}
+            aria-label={t("successor")}
             disabled={!isOffline}
             value={successor}
-            options={[
-              ["", texts.noSuccessor],
-              ...others.map(({ id, name }) => [id, name] as const),
-            ]}
+            options={[["", t("noSuccessor")], ...others.map(({ id, name }) => [id, name] as const)]}
             choose={setSuccessor}
           />
           <button type="submit">{button}</button>

@@ -1,6 +1,6 @@
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useState } from "preact/hooks";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** One of the values that somebody can choose. */
 export type Option<T = string> = readonly [value: T, text: string];
@@ -66,12 +66,12 @@ export function focusOnOpen(field: HTMLElement | null): void {
 
 /** An error that covers a room's card until it is closed. Nothing for an empty text. */
 export function CardError({ text, close }: { readonly text: string; close(): void }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   if (text === "") return null;
   return (
     <p class="target-error" role="alert">
       {text}
-      <button type="button" class="secondary close" aria-label={texts.close} onClick={close}>
+      <button type="button" class="secondary close" aria-label={t("close")} onClick={close}>
         ×
       </button>
     </p>

@@ -1,6 +1,6 @@
 import type { FunctionComponent } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** A view whose code is loaded when somebody first opens it, so that the start page stays small. */
 export function lazy<P extends object>(
@@ -8,7 +8,7 @@ export function lazy<P extends object>(
 ): FunctionComponent<P> {
   let View: FunctionComponent<P> | undefined;
   return function Lazy(props) {
-    const { texts } = useLocale();
+    const t = useTexts("common");
     const [state, setState] = useState<"loading" | "loaded" | "failed">("loading");
     useEffect(() => {
       load().then(
@@ -20,6 +20,6 @@ export function lazy<P extends object>(
       );
     }, []);
     if (View !== undefined) return <View {...props} />;
-    return <p class="empty">{state === "failed" ? texts.noAnswer : texts.loading}</p>;
+    return <p class="empty">{state === "failed" ? t("noAnswer") : t("loading")}</p>;
   };
 }

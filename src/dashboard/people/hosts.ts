@@ -1,6 +1,6 @@
+import type { TFunction } from "i18next";
 import type { HostDocument } from "#office/network/schemas";
 import { plainText } from "../parts/plain-text.ts";
-import type { Texts } from "../texts/english.ts";
 
 /** Fewer digits of a MAC address are part of too many others, and of words such as "face". */
 const MAC_DIGITS_MIN = 6;
@@ -14,16 +14,14 @@ export function isUnknownDevice(host: HostDocument): boolean {
 }
 
 /** The names of a host, the most telling first. Empty for an unknown device. */
-export function namesOf(host: HostDocument, texts: Texts): string[] {
+export function namesOf(host: HostDocument, t: TFunction<"common">): string[] {
   const { name, person, pi, device, found, router } = host;
-  return [name, person, pi, device, router && texts.router, found?.name].flatMap(
-    (one) => one || [],
-  );
+  return [name, person, pi, device, router && t("router"), found?.name].flatMap((one) => one || []);
 }
 
 /** "" if it is not known. */
-export function makerOf(host: HostDocument, texts: Texts): string {
-  return host.private_address ? texts.privateAddress : (host.maker ?? "");
+export function makerOf(host: HostDocument, t: TFunction<"common">): string {
+  return host.private_address ? t("privateAddress") : (host.maker ?? "");
 }
 
 /** Sorts by IP address, so that a host keeps its place when it comes or goes. */
@@ -43,14 +41,14 @@ export function sortedHosts<T extends HostDocument>(hosts: Iterable<T>): readonl
 export function findHosts<T extends HostDocument>(
   text: string,
   hosts: readonly T[],
-  texts: Texts,
+  t: TFunction<"common">,
 ): readonly T[] {
   const wanted = plainText(text).trim();
   if (wanted === "") return hosts;
 
   const words = wanted.split(/\s+/);
   const found = hosts.filter((host) => {
-    const facts = [host.mac, ...host.ips, ...namesOf(host, texts), makerOf(host, texts)];
+    const facts = [host.mac, ...host.ips, ...namesOf(host, t), makerOf(host, t)];
     const known = plainText(facts.join(" "));
     return words.every((word) => known.includes(word) || isPartOfMac(word, host.mac));
   });

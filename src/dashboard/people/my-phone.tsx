@@ -13,9 +13,8 @@ import {
 import { Allowed } from "../forms/allowed.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, SecondaryButton, submitting } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
-import { usePeopleTexts } from "./people-texts.ts";
 import { CONFLICT, findOwnDevice, knownName, newCode, registerAgain } from "./registration.ts";
 
 /** The statuses with which a Pi says why it can't register a device. */
@@ -34,8 +33,8 @@ interface Props {
 
 /** Registers the device that shows this page. The user does not have to type its address. */
 export function MyPhone({ office, isWanted }: Props) {
-  const { texts } = useLocale();
-  const words = usePeopleTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("people");
   const found = useShared(ownDevice);
   const [message, setMessage] = useState("");
   const [hasAsked, setAsked] = useState(false);
@@ -55,11 +54,11 @@ export function MyPhone({ office, isWanted }: Props) {
     const result = await request;
     await findOwnDevice();
     if (result.ok) setMessage(success);
-    else setMessage((result.status === CONFLICT && conflict) || errorText(result, texts));
+    else setMessage((result.status === CONFLICT && conflict) || errorText(result, tCommon));
   };
   const problemOf = (failed: FailedRequest) => {
     const problem = PROBLEMS[failed.status];
-    return problem === undefined ? errorText(failed, texts) : words.deviceProblems[problem];
+    return problem === undefined ? errorText(failed, tCommon) : t(`deviceProblems.${problem}`);
   };
 
   const isRegistered = device?.person !== undefined;
@@ -67,16 +66,16 @@ export function MyPhone({ office, isWanted }: Props) {
   const showsProblem = isWanted || hasAsked;
   return (
     <section class="my-phone" aria-labelledby="mine-title">
-      <h2 id="mine-title">{isRegistered ? words.myPhone : texts.registerPhone}</h2>
+      <h2 id="mine-title">{isRegistered ? t("myPhone") : tCommon("registerPhone")}</h2>
       <p class="message state" role="status">
         {message}
       </p>
-      {!isRegistered && <p class="muted">{words.whyRegister}</p>}
-      {found === undefined && <p class="muted">{words.findingDevice}</p>}
+      {!isRegistered && <p class="muted">{t("whyRegister")}</p>}
+      {found === undefined && <p class="muted">{t("findingDevice")}</p>}
       {found?.ok === false && !showsProblem && (
         <Allowed to="use">
           <button type="button" onClick={ask}>
-            {texts.registerPhone}
+            {tCommon("registerPhone")}
           </button>
         </Allowed>
       )}
@@ -84,14 +83,14 @@ export function MyPhone({ office, isWanted }: Props) {
         <>
           <p role="alert">{problemOf(found)}</p>
           <button type="button" onClick={ask}>
-            {words.tryAgain}
+            {t("tryAgain")}
           </button>
         </>
       )}
       {device !== undefined && (
         <p>
-          {words.thisDevice} <code>{device.mac}</code>
-          {device.person !== undefined && ` · ${words.registeredTo(device.person)}`}
+          {t("thisDevice")} <code>{device.mac}</code>
+          {device.person !== undefined && ` · ${t("registeredTo", { name: device.person })}`}
         </p>
       )}
       {device !== undefined && device.person === undefined && (
@@ -113,7 +112,7 @@ interface DeviceProps {
 }
 
 function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
-  const words = usePeopleTexts();
+  const t = useTexts("people");
   const [typedName, setName] = useState("");
   const [typedCode, setCode] = useState("");
   const { mac, former } = device;
@@ -123,8 +122,8 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
 
   const register = () => {
     const code = known === undefined ? newCode() : typedCode.replace(/\s/g, "");
-    const conflict = known && words.wrongCode(known);
-    return report(change([phoneChange(mac, name, code)]), words.registered(name), conflict);
+    const conflict = known && t("wrongCode", { name: known });
+    return report(change([phoneChange(mac, name, code)]), t("registered", { name }), conflict);
   };
   const request = () => report(send("POST", "/v1/me/request", { person: name }), "");
   return (
@@ -132,24 +131,24 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
       {former !== undefined && (
         <p>
           {former.mac === undefined
-            ? words.areYou(former.person)
-            : words.addressChanged(former.person)}{" "}
+            ? t("areYou", { name: former.person })
+            : t("addressChanged", { name: former.person })}{" "}
           <button
             type="button"
             onClick={() =>
               void report(
                 registerAgain(device, former),
-                words.registered(former.person),
-                words.wrongCode(former.person),
+                t("registered", { name: former.person }),
+                t("wrongCode", { name: former.person }),
               )
             }
           >
-            {words.stillMe(former.person)}
+            {t("stillMe", { name: former.person })}
           </button>
         </p>
       )}
       <form onSubmit={submitting(() => name !== "" && register())}>
-        <label for="my-name">{words.yourName}</label>
+        <label for="my-name">{t("yourName")}</label>
         <input
           id="my-name"
           ref={isWanted ? focusOnOpen : null}
@@ -160,45 +159,45 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
         />
         {known !== undefined && (
           <>
-            <p class="note">{words.nameKnown(known)}</p>
-            <label for="my-code">{words.deviceCode}</label>
+            <p class="note">{t("nameKnown", { name: known })}</p>
+            <label for="my-code">{t("deviceCode")}</label>
             <input
               id="my-code"
               value={typedCode}
               inputMode="numeric"
               autocomplete="off"
               pattern="\s*(\d\s*){8}"
-              title={words.codeHelp}
+              title={t("codeHelp")}
               required
               onInput={(event) => setCode(event.currentTarget.value)}
             />
           </>
         )}
-        <button type="submit">{words.register}</button>
+        <button type="submit">{t("register")}</button>
         {known !== undefined && known !== requested && (
-          <SecondaryButton onClick={() => void request()}>{words.askAdministrator}</SecondaryButton>
+          <SecondaryButton onClick={() => void request()}>{t("askAdministrator")}</SecondaryButton>
         )}
       </form>
       <p class="message state" role="status">
-        {requested !== undefined && words.waiting(requested)}
+        {requested !== undefined && t("waiting", { name: requested })}
       </p>
     </>
   );
 }
 
 function RegisteredDevice({ device, person, report }: DeviceProps & { readonly person: string }) {
-  const words = usePeopleTexts();
+  const t = useTexts("people");
   const { mac, code } = device;
-  const remove = () => report(change([phoneChange(mac)]), words.phoneRemoved);
+  const remove = () => report(change([phoneChange(mac)]), t("phoneRemoved"));
   // A device that a command has registered gets its code when its owner asks for it.
   const ensureCode = () =>
     code === undefined && report(change([phoneChange(mac, person, newCode())]), "");
   return (
     <>
-      <SecondaryButton onClick={() => void remove()}>{words.removePhone}</SecondaryButton>
+      <SecondaryButton onClick={() => void remove()}>{t("removePhone")}</SecondaryButton>
       <details onToggle={ensureCode}>
-        <summary>{words.anotherDevice}</summary>
-        {code !== undefined && <p>{words.enterCode(code)}</p>}
+        <summary>{t("anotherDevice")}</summary>
+        {code !== undefined && <p>{t("enterCode", { code })}</p>}
       </details>
       {device.private_address && <PrivateAddress />}
     </>
@@ -207,16 +206,16 @@ function RegisteredDevice({ device, person, report }: DeviceProps & { readonly p
 
 /** Explains private Wi-Fi addresses, and how to switch them off. */
 function PrivateAddress() {
-  const words = usePeopleTexts();
+  const t = useTexts("people");
   return (
     <details>
-      <summary>{words.staysRegistered}</summary>
-      <p>{words.privateAddress}</p>
+      <summary>{t("staysRegistered")}</summary>
+      <p>{t("privateAddress")}</p>
       <dl>
         <dt>iPhone, iPad</dt>
-        <dd>{words.iphone}</dd>
+        <dd>{t("iphone")}</dd>
         <dt>Android</dt>
-        <dd>{words.android}</dd>
+        <dd>{t("android")}</dd>
       </dl>
     </details>
   );

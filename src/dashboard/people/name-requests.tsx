@@ -3,9 +3,8 @@ import { phoneChange } from "#office/people/changes";
 import type { LiveOffice } from "../connection/office.ts";
 import { change, type WriteResult } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { makerOf } from "./hosts.ts";
-import { usePeopleTexts } from "./people-texts.ts";
 import { newCode } from "./registration.ts";
 
 /** The code is new, so that the device gets a cookie at its next visit. */
@@ -20,18 +19,18 @@ export function canHaveOwner({ watched, shared, pi, router }: HostDocument): boo
 
 /** The devices whose users wait for an administrator to give them a name. */
 export function NameRequests({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
-  const words = usePeopleTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("people");
   const waiting = [...office.network.values()].filter((host) => host.requested_for !== undefined);
   if (waiting.length === 0) return null;
   return (
     <section class="name-requests" aria-labelledby="requests-title">
-      <h2 id="requests-title">{words.requests}</h2>
+      <h2 id="requests-title">{t("requests")}</h2>
       <ul>
         {waiting.map((host) => (
           <li key={host.mac} class="panel">
             <p class="note">
-              {[host.ip, host.mac, makerOf(host, texts)].filter(Boolean).join(" · ")}
+              {[host.ip, host.mac, makerOf(host, tCommon)].filter(Boolean).join(" · ")}
             </p>
             <NameRequest host={host} />
           </li>
@@ -43,20 +42,20 @@ export function NameRequests({ office }: { office: LiveOffice }) {
 
 /** The request of one device, if it has one. Only for administrators. */
 export function NameRequest({ host }: { host: HostDocument }) {
-  const words = usePeopleTexts();
+  const t = useTexts("people");
   const { mac, requested_for: person } = host;
   if (person === undefined) return null;
   return (
     <div class="name-request">
       <p>
-        <b>{words.claims(person)}</b>
+        <b>{t("claims", { name: person })}</b>
         <br />
-        <span class="note poor">⚠ {words.unchecked(person)}</span>
+        <span class="note poor">⚠ {t("unchecked", { name: person })}</span>
       </p>
       {canHaveOwner(host) && (
         <Form
-          button={words.giveTo(person)}
-          question={words.confirmGiving(person, mac)}
+          button={t("giveTo", { name: person })}
+          question={t("confirmGiving", { name: person, mac })}
           submit={() => giveHost(mac, person)}
         />
       )}

@@ -10,11 +10,10 @@ import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { Rename } from "../forms/rename.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { MyPhone } from "./my-phone.tsx";
 import { NameRequests } from "./name-requests.tsx";
 import { ownDevice } from "./own-device.ts";
-import { usePeopleTexts } from "./people-texts.ts";
 import { Initials, presenceOfPerson, sortedPeople, UnknownDevices } from "./whos-in.tsx";
 
 /** The result of the last change. */
@@ -24,33 +23,33 @@ interface Outcome {
 }
 
 export function PeopleView({ office, part }: { office: LiveOffice; part: string }) {
-  const { texts } = useLocale();
-  const words = usePeopleTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("people");
   const isAdministrator = may(useUser(), "administer");
   useScrollTo(part === "register" ? "mine-title" : "");
   const [outcome, setOutcome] = useState<Outcome>();
   const undo = async () => {
     const result = await outcome?.undo?.();
-    setOutcome(result?.ok === false ? { text: errorText(result, texts) } : undefined);
+    setOutcome(result?.ok === false ? { text: errorText(result, tCommon) } : undefined);
   };
 
   const people = sortedPeople(office);
   const inside = people.filter((person) => person.in).length;
   const unknown = people.filter((person) => person.in === null).length;
   const counts = [
-    (inside > 0 || (unknown === 0 && people.length > 0)) && texts.peopleIn(inside),
-    unknown > 0 && texts.unknownFor(texts.peopleHere(unknown)),
+    (inside > 0 || (unknown === 0 && people.length > 0)) && tCommon("peopleIn", { count: inside }),
+    unknown > 0 && tCommon("unknownFor", { who: tCommon("peopleHere", { count: unknown }) }),
   ].filter(Boolean);
   return (
     <>
       {isAdministrator && <NameRequests office={office} />}
       <section aria-labelledby="people-title">
         <div class="title">
-          <h2 id="people-title">{texts.whosIn}</h2>
+          <h2 id="people-title">{tCommon("whosIn")}</h2>
           {counts.length > 0 && <p class="muted">{counts.join(" · ")}</p>}
           <UnknownDevices office={office} />
         </div>
-        {people.length === 0 && <p class="empty">{words.noPhones}</p>}
+        {people.length === 0 && <p class="empty">{t("noPhones")}</p>}
         <ul class="people">
           {people.map((person) => (
             <Person key={person.person} person={person} report={setOutcome} />
@@ -58,7 +57,9 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
         </ul>
         <p role="status">
           {outcome?.text}{" "}
-          {outcome?.undo && <SmallButton onClick={() => void undo()}>{texts.undo}</SmallButton>}
+          {outcome?.undo && (
+            <SmallButton onClick={() => void undo()}>{tCommon("undo")}</SmallButton>
+          )}
         </p>
       </section>
       <div class="people-panels">
@@ -74,8 +75,9 @@ interface PersonProps {
 }
 
 function Person({ person, report }: PersonProps) {
-  const { texts, format } = useLocale();
-  const words = usePeopleTexts();
+  const { format } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("people");
   const { room, reason, since } = person;
   const presence = presenceOfPerson(person);
   const time = since === null ? "" : format.pastTime(since);
@@ -85,17 +87,23 @@ function Person({ person, report }: PersonProps) {
       <div>
         <h3>{person.person}</h3>
         <p class="muted">
-          {presence === "in" && <b class="state">● {words.isIn}</b>}
-          {presence === "away" && <span>○ {words.isAway}</span>}
-          {presence === "unknown" && <span>{words.unknown(reason && texts.reasons[reason])}</span>}
-          {time !== "" && ` · ${person.in ? words.since(time) : words.lastSeen(time)}`}
+          {presence === "in" && <b class="state">● {t("isIn")}</b>}
+          {presence === "away" && <span>○ {t("isAway")}</span>}
+          {presence === "unknown" && (
+            <span>
+              {reason
+                ? t("unknownBecause", { reason: tCommon(`reasons.${reason}`) })
+                : t("unknown")}
+            </span>
+          )}
+          {time !== "" && ` · ${person.in ? t("since", { time }) : t("lastSeen", { time })}`}
           {room !== undefined && person.in && ` · ${roomName(room)}`}
         </p>
         {person.devices.map(
           ({ mac, shared }) =>
             shared && (
               <p key={mac} class="note poor">
-                ⚠ {words.sharedDevice(mac)}
+                ⚠ {t("sharedDevice", { mac })}
               </p>
             ),
         )}
@@ -107,8 +115,8 @@ function Person({ person, report }: PersonProps) {
 
 /** A person renames herself on her own devices. Administrators rename and remove everybody. */
 function PersonActions({ person: { person, devices }, report }: PersonProps) {
-  const { texts } = useLocale();
-  const words = usePeopleTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("people");
   const user = useUser();
   const own = useShared(ownDevice);
   const isAdministrator = may(user, "administer");
@@ -119,22 +127,25 @@ function PersonActions({ person: { person, devices }, report }: PersonProps) {
   const save = async ({ name = "" }) => {
     const result = await renamePerson(person, name, macs);
     const undo = () => renamePerson(name, person, macs);
-    if (result.ok && name !== person) report({ text: words.renamed(person, name), undo });
+    if (result.ok && name !== person)
+      report({ text: t("renamed", { from: person, to: name }), undo });
     return result;
   };
   const remove = async () => {
-    if (!confirm([words.confirmRemoval(person), ...macs].join("\n"))) return;
+    if (!confirm([t("confirmRemoval", { name: person }), ...macs].join("\n"))) return;
     const result = await change(removalChanges(devices));
-    report({ text: result.ok ? words.removed(person) : errorText(result, texts) });
+    report({ text: result.ok ? t("removed", { name: person }) : errorText(result, tCommon) });
   };
   return (
     <div class="actions">
       <Rename
-        fields={[{ key: "name", label: texts.name, value: person, lengthMax: NAME_LENGTH_MAX }]}
+        fields={[
+          { key: "name", label: tCommon("name"), value: person, lengthMax: NAME_LENGTH_MAX },
+        ]}
         note={macs.join(", ")}
         save={save}
       />
-      {isAdministrator && <SmallButton onClick={() => void remove()}>{words.remove}</SmallButton>}
+      {isAdministrator && <SmallButton onClick={() => void remove()}>{t("remove")}</SmallButton>}
     </div>
   );
 }

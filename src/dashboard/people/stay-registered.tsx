@@ -2,12 +2,12 @@ import { useEffect } from "preact/hooks";
 import { useShared } from "../browser/shared.ts";
 import { useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { restoredName } from "./own-device.ts";
 
 /** Keeps the phone that shows this page registered, and says so if that took a change. */
 export function StayRegistered() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const user = useUser();
   const name = useShared(restoredName);
   // The user is new after each connection, and when somebody returns to a tab that was left open.
@@ -22,8 +22,8 @@ export function StayRegistered() {
   if (name === undefined) return null;
   return (
     <p class="panel restored" role="status">
-      {texts.nameRestored(name)}{" "}
-      <SmallButton onClick={() => restoredName.set(undefined)}>{texts.close}</SmallButton>
+      {t("nameRestored", { name })}{" "}
+      <SmallButton onClick={() => restoredName.set(undefined)}>{t("close")}</SmallButton>
     </p>
   );
 }

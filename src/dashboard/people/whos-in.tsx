@@ -1,10 +1,10 @@
+import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import type { PersonDocument } from "#office/people/schemas";
 import { networkHref } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import type { Texts } from "../texts/english.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { isUnknownDevice } from "./hosts.ts";
 import { ownDevice } from "./own-device.ts";
 
@@ -40,27 +40,28 @@ export function peopleIn(office: LiveOffice): readonly string[] {
 }
 
 /** Says for whom no Pi can tell, and why if all have one reason. "" if there is nobody. */
-export function unknownPeopleText(office: LiveOffice, texts: Texts): string {
+export function unknownPeopleText(office: LiveOffice, t: TFunction<"common">): string {
   const unknown = sortedPeople(office).filter((person) => person.in === null);
   if (unknown.length === 0) return "";
 
   const names = unknown.map(({ person }) => person).join(", ");
-  const who = unknown.length > UNKNOWN_NAMES_MAX ? texts.peopleHere(unknown.length) : names;
+  const who =
+    unknown.length > UNKNOWN_NAMES_MAX ? t("peopleHere", { count: unknown.length }) : names;
   const [reason, ...others] = new Set(unknown.map((person) => person.reason));
-  const why = reason !== undefined && others.length === 0 ? `: ${texts.reasons[reason]}` : "";
-  return texts.unknownFor(who) + why;
+  const why = reason !== undefined && others.length === 0 ? `: ${t(`reasons.${reason}`)}` : "";
+  return t("unknownFor", { who }) + why;
 }
 
 /** A tile with the people who are in. */
 export function WhosIn({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const own = useShared(ownDevice);
   const inside = peopleIn(office);
-  const unknown = unknownPeopleText(office, texts);
+  const unknown = unknownPeopleText(office, t);
   const isUnregistered = own !== undefined && !(own.ok && own.document.person !== undefined);
   return (
     <section class="whos-in" aria-labelledby="in-title">
-      <h2 id="in-title">{texts.whosIn}</h2>
+      <h2 id="in-title">{t("whosIn")}</h2>
       <p class="names">
         {inside.slice(0, NAMES_MAX).map((person) => (
           <span key={person} class="chip">
@@ -68,14 +69,14 @@ export function WhosIn({ office }: { office: LiveOffice }) {
           </span>
         ))}
         {inside.length > NAMES_MAX && (
-          <a href="#/people">{texts.morePeople(inside.length - NAMES_MAX)}</a>
+          <a href="#/people">{t("morePeople", { count: inside.length - NAMES_MAX })}</a>
         )}
-        {inside.length === 0 && <span class="muted">{unknown || texts.nobodyRegistered}</span>}
+        {inside.length === 0 && <span class="muted">{unknown || t("nobodyRegistered")}</span>}
       </p>
       {inside.length > 0 && unknown !== "" && <p class="note">{unknown}</p>}
       <p class="whos-in-foot">
         {(office.people.size === 0 || isUnregistered) && (
-          <a href="#/people/register">{texts.registerPhone}</a>
+          <a href="#/people/register">{t("registerPhone")}</a>
         )}
         <UnknownDevices office={office} />
       </p>
@@ -85,9 +86,9 @@ export function WhosIn({ office }: { office: LiveOffice }) {
 
 /** A link that counts the devices that are here, and of which nobody has said what they are. */
 export function UnknownDevices({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const count = [...office.network.values()].filter(isUnknownDevice).length;
-  return count === 0 ? null : <a href={networkHref("unknown")}>{texts.unknownDevices(count)}</a>;
+  return count === 0 ? null : <a href={networkHref("unknown")}>{t("unknownDevices", { count })}</a>;
 }
 
 export function Initials({ name }: { name: string }) {

@@ -13,7 +13,7 @@ export function ProblemBadge() {
     <a
       class={`problem-badge is-${worst.severity}`}
       href={PROBLEMS_HREF}
-      aria-label={locale.texts.problemCount(all.length)}
+      aria-label={locale.t("problemCount", { count: all.length })}
       title={titleOf(worst, locale)}
     >
       <Icon name="problem" /> {all.length}

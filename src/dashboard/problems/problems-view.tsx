@@ -8,21 +8,21 @@ import { deviceHref, networkHref, piHref, roomHref, setupHref } from "../browser
 import { may, useUser } from "../connection/user.ts";
 import { Icon } from "../parts/icon.tsx";
 import { roomName } from "../texts/format.ts";
-import { type Locale, useLocale } from "../texts/locale.ts";
+import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
 
 /** All problems of this reader, the worst first. */
 export function ProblemsView() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const { all } = useProblems();
   const isAdministrator = may(useUser(), "administer");
   return (
     <>
       <div class="title">
-        <h2>{all.length > 0 ? texts.needsAttention : texts.noProblems}</h2>
+        <h2>{all.length > 0 ? t("needsAttention") : t("noProblems")}</h2>
       </div>
       {all.length > 0 && <Rows problems={all} />}
-      {!isAdministrator && <p class="muted">{texts.choresAfterSignIn}</p>}
+      {!isAdministrator && <p class="muted">{t("choresAfterSignIn")}</p>}
     </>
   );
 }
@@ -42,7 +42,7 @@ export function Rows({ problems }: { problems: ProblemList }) {
             <Icon name="problem" />
             {root && <Entry problem={root} />}
             {effects.length > 0 && (
-              <ul aria-label={locale.texts.effects}>
+              <ul aria-label={locale.t("effects")}>
                 {effects.map((one) => (
                   <li key={one.id}>
                     <Entry problem={one} />

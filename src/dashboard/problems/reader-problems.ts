@@ -9,6 +9,7 @@ import { problemTitle } from "#office/alerts/shared/title";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 
 export type ProblemList = readonly Problem[];
 
@@ -58,10 +59,8 @@ export function titlesOf(problems: ProblemList, locale: Locale): readonly string
   const effects = problems.filter(({ id, cause }) => id !== cause);
   const titles = [...groupBy([...causes, ...effects], ({ type }) => type)].flatMap(
     ([type, some]) => {
-      // Another Pi can name a type "constructor".
-      const { severalProblems } = locale.texts;
-      const isCounted = some.length > 1 && Object.hasOwn(severalProblems, type);
-      const several = isCounted && severalProblems[type]?.(some.length);
+      const count = some.length;
+      const several = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
       return several || some.map((one) => titleOf(one, locale));
     },
   );

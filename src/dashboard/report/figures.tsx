@@ -6,12 +6,22 @@ import { hasSeveralFloors } from "../floors/floor-key.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { compareNames, roomText } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
-import { reportEnglish } from "../texts/report-english.ts";
-import { HeatMap, shownHours, useReportTexts, WeekChart } from "./heat-map.tsx";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { HeatMap, shownHours, WeekChart } from "./heat-map.tsx";
 
-type Column = keyof typeof reportEnglish.columns;
-const COLUMNS = Object.keys(reportEnglish.columns) as Column[];
+const COLUMNS = [
+  "use",
+  "temperature_mean_degc",
+  "bad_air_h",
+  "too_warm_h",
+  "too_cold_h",
+  "heating_h",
+  "cooling_h",
+  "energy_kwh",
+  "booked_h",
+  "data",
+] as const;
+type Column = (typeof COLUMNS)[number];
 /** The part of a column's hours in which the room was empty. */
 const EMPTY_PARTS: Partial<Record<Column, Extract<keyof ReportFigures, `${string}_empty_h`>>> = {
   heating_h: "heating_empty_h",
@@ -21,11 +31,12 @@ const EMPTY_PARTS: Partial<Record<Column, Extract<keyof ReportFigures, `${string
 
 /** The totals, the charts and the table of rooms. Figures that no room has are left out. */
 export function Figures({ report }: { readonly report: ReportDocument }) {
-  const { texts, settings } = useLocale();
-  const words = useReportTexts();
+  const { settings } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("report");
   const [order, setOrder] = useState<Column | "name">("name");
   const columns = COLUMNS.filter((column) => report.office[column] !== null);
-  const headings = columns.map((column): Option<typeof order> => [column, words.columns[column]]);
+  const headings = columns.map((column): Option<typeof order> => [column, t(`columns.${column}`)]);
   const names = new Intl.DateTimeFormat(settings.language, { weekday: "long" });
   // The year 2024 began on a Monday.
   const weekdays = report.office.heat_map.map((_, day) => names.format(new Date(2024, 0, day + 1)));
@@ -37,14 +48,14 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
     .map((room) => ({ ...room, name: roomText(room.room, room.name) }))
     .sort((a, b) => rank(b) - rank(a) || compareNames(a.name, b.name));
   const hasFloors = hasSeveralFloors(rooms);
-  const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, texts) : ""));
-  const sums = new Map(report.floors.map((floor) => [floorTitle(floor, texts), floor]));
+  const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, tCommon) : ""));
+  const sums = new Map(report.floors.map((floor) => [floorTitle(floor, tCommon), floor]));
   const titles = [...byFloor.keys()].sort((a, b) => Number(!a) - Number(!b) || compareNames(a, b));
   const cells = (figures?: ReportFigures) => (
     <>
       {hasUse && <td class="when">{figures && <HeatMap figures={figures} {...axes} />}</td>}
       {columns.map((column) => (
-        <td key={column} class={column} data-label={words.columns[column]}>
+        <td key={column} class={column} data-label={t(`columns.${column}`)}>
           {figures && <Figure figures={figures} column={column} />}
         </td>
       ))}
@@ -56,7 +67,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
         <dl class="totals panel">
           {columns.map((column) => (
             <div key={column}>
-              <dt>{words.columns[column]}</dt>
+              <dt>{t(`columns.${column}`)}</dt>
               <dd>
                 <Figure figures={report.office} column={column} />
               </dd>
@@ -66,17 +77,18 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
         {hasUse && <WeekChart figures={report.office} {...axes} />}
       </div>
       <section class="panel by-room">
-        <h3>{texts.allRooms}</h3>
+        <h3>{tCommon("allRooms")}</h3>
         <label class="note">
-          {texts.sortBy} <Select options={[["name", words.room], ...headings]} choose={setOrder} />
+          {tCommon("sortBy")}{" "}
+          <Select options={[["name", t("room")], ...headings]} choose={setOrder} />
         </label>
         <table>
           <thead>
             <tr>
-              <th>{words.room}</th>
-              {hasUse && <th>{words.when}</th>}
+              <th>{t("room")}</th>
+              {hasUse && <th>{t("when")}</th>}
               {columns.map((column) => (
-                <th key={column}>{words.columns[column]}</th>
+                <th key={column}>{t(`columns.${column}`)}</th>
               ))}
             </tr>
           </thead>
@@ -84,7 +96,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
             <tbody key={title}>
               {titles.length > 1 && (
                 <tr class="sum">
-                  <th scope="rowgroup">{title || texts.noFloor}</th>
+                  <th scope="rowgroup">{title || tCommon("noFloor")}</th>
                   {cells(sums.get(title))}
                 </tr>
               )}
@@ -106,7 +118,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
 
 function Figure({ figures, column }: { figures: ReportFigures; column: Column }) {
   const { format } = useLocale();
-  const words = useReportTexts();
+  const t = useTexts("report");
   const value = figures[column];
   if (value === null) return <span class="unknown">–</span>;
   if (column === "use" || column === "data")
@@ -128,7 +140,7 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
   const empty = part && figures[part];
   return (
     <span class={value === 0 ? "zero" : undefined}>
-      {text(value)} {empty ? <small>{words.empty(text(empty))}</small> : null}
+      {text(value)} {empty ? <small>{t("empty", { hours: text(empty) })}</small> : null}
     </span>
   );
 }

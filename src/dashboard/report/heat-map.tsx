@@ -1,17 +1,11 @@
 import { groupBy } from "#base/group-by";
 import type { ReportFigures } from "#office/report/schemas";
-import { useLocale } from "../texts/locale.ts";
-import { reportEnglish } from "../texts/report-english.ts";
-import { reportPortuguese } from "../texts/report-portuguese.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** Shades of the heat map, besides that of an empty hour. */
 const SHADES = 5;
 /** The heat map always shows these hours, and others if they were in use. */
 const DAYTIME = { first: 7, last: 19 };
-
-export function useReportTexts() {
-  return useLocale().settings.language === "pt" ? reportPortuguese : reportEnglish;
-}
 
 /** The hours of the day that all heat maps of a report show. */
 export function shownHours({ heat_map: days }: ReportFigures): readonly number[] {
@@ -29,14 +23,14 @@ interface HeatMapProps {
 
 /** One path for each shade, so that 300 rooms stay fast. An hour without data is struck out. */
 export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
-  const words = useReportTexts();
+  const t = useTexts("report");
   const cells = figures.heat_map.flatMap((day, y) =>
     hours.map((hour, x) => ({ x, y, share: day[hour] ?? null })),
   );
   const shades = groupBy(cells, ({ share }) => (share === null ? -1 : Math.ceil(share * SHADES)));
   const [top] = cells.filter(({ share }) => share).sort((a, b) => (b.share ?? 0) - (a.share ?? 0));
-  const unused = words.legend[shades.has(0) ? "empty" : "gap"];
-  const label = top ? words.busiest(`${weekdays[top.y]} ${hours[top.x]}:00`) : unused;
+  const unused = t(`legend.${shades.has(0) ? "empty" : "gap"}`);
+  const label = top ? t("busiest", { when: `${weekdays[top.y]} ${hours[top.x]}:00` }) : unused;
   const size = `0 0 ${hours.length} ${weekdays.length}`;
   return (
     <svg class="heat-map" viewBox={size} preserveAspectRatio="none" role="img" aria-label={label}>
@@ -51,16 +45,16 @@ export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
 
 /** The large heat map, with its axes and its key. */
 export function WeekChart(map: HeatMapProps) {
-  const { week, legend } = useReportTexts();
+  const t = useTexts("report");
   const axis = (labels: readonly string[]) => labels.map((one) => <span key={one}>{one}</span>);
   return (
     <div class="panel use-week">
-      <h3>{week}</h3>
+      <h3>{t("week")}</h3>
       <p class="weekdays">{axis(map.weekdays.map((day) => day.slice(0, 3)))}</p>
       <HeatMap {...map} />
       <p class="day-hours">{axis(map.hours.map(String))}</p>
       <p class="shades note">
-        {legend.empty} <i /> {legend.full} <i class="gap" /> {legend.gap}
+        {t("legend.empty")} <i /> {t("legend.full")} <i class="gap" /> {t("legend.gap")}
       </p>
     </div>
   );

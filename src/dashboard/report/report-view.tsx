@@ -1,5 +1,6 @@
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
@@ -10,9 +11,10 @@ import { errorText, resultOf, signedFetch, type WriteResult } from "../connectio
 import { CsvButton } from "../history/csv-button.tsx";
 import { type Option, RadioButtons, Select, SmallButton } from "../parts/controls.tsx";
 import { roomText } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { Figures } from "./figures.tsx";
-import { useReportTexts } from "./heat-map.tsx";
+
+const LENGTHS = ["week", "month"] as const;
 
 /** How soon to ask again while the report is prepared. A guess. */
 const AGAIN_MS = 500;
@@ -29,8 +31,9 @@ interface Props {
 
 /** The report of a week or a month, for the screen and for paper. */
 export function ReportView({ office, period, floor }: Props) {
-  const { texts, settings } = useLocale();
-  const words = useReportTexts();
+  const { settings } = useLocale();
+  const t = useTexts("common");
+  const tReport = useTexts("report");
   const query = new URLSearchParams({ period: period || "last-week", ...(floor && { floor }) });
   const answer = useReport(`/v1/report?${query}`);
   const report = answer?.ok ? answer.document : undefined;
@@ -63,27 +66,27 @@ export function ReportView({ office, period, floor }: Props) {
     <article class="report">
       <div class="choices">
         <RadioButtons
-          title={texts.period}
-          options={Object.entries(words.lengths)}
+          title={t("period")}
+          options={LENGTHS.map((one) => [one, tReport(`lengths.${one}`)])}
           selected={length}
           onSelect={(other) => open(`last-${other}`)}
         />
         <div class="steps">
-          {step(shown?.previous, texts.earlier, "‹")}
+          {step(shown?.previous, t("earlier"), "‹")}
           <Select
-            aria-label={words.lengths[length]}
+            aria-label={tReport(`lengths.${length}`)}
             options={periods}
             value={shown?.name}
             choose={open}
           />
-          {step(isRunning ? undefined : shown?.next, texts.later, "›")}
+          {step(isRunning ? undefined : shown?.next, t("later"), "›")}
         </div>
         {(floors.size > 1 || floor !== "") && (
           <Select
-            aria-label={texts.floorLabel}
+            aria-label={t("floorLabel")}
             options={["", ...[...floors].sort()].map((one) => [
               one,
-              one ? texts.floor(one) : texts.allFloors,
+              one ? t("floor", { floor: one }) : t("allFloors"),
             ])}
             value={floor}
             choose={(other) => open(period, other)}
@@ -94,34 +97,32 @@ export function ReportView({ office, period, floor }: Props) {
             <CsvButton
               path={`/v1/report.csv?${query}`}
               name={`report-${report.period}`}
-              text={words.csv}
+              text={tReport("csv")}
             />
-            <SmallButton onClick={() => print()}>{words.print}</SmallButton>
+            <SmallButton onClick={() => print()}>{tReport("print")}</SmallButton>
           </div>
         )}
       </div>
       <h2>
-        {words.titles[length]} <span>{shown && titleOf(shown)}</span>
+        {tReport(`titles.${length}`)} <span>{shown && titleOf(shown)}</span>
       </h2>
       <p class="muted">
-        {floor ? texts.floor(floor) : texts.allRooms}
-        {isRunning && ` · ${words.soFar}`}
+        {floor ? t("floor", { floor }) : t("allRooms")}
+        {isRunning && ` · ${tReport("soFar")}`}
       </p>
-      {body ?? (
-        <p class="empty">{answer?.ok === false ? errorText(answer, texts) : texts.loading}</p>
-      )}
+      {body ?? <p class="empty">{answer?.ok === false ? errorText(answer, t) : t("loading")}</p>}
     </article>
   );
 }
 
 function Contents({ report }: { readonly report: ReportDocument }) {
   const { format, settings } = useLocale();
-  const words = useReportTexts();
+  const tReport = useTexts("report");
   const { progress, limits } = report;
   if (progress !== null) {
     return (
       <label class="empty">
-        {words.preparing} <progress value={progress} />
+        {tReport("preparing")} <progress value={progress} />
       </label>
     );
   }
@@ -138,7 +139,9 @@ function Contents({ report }: { readonly report: ReportDocument }) {
     <>
       <ol class="findings">{items}</ol>
       <Figures report={report} />
-      <p class="note">{words.method(format.quantity("co2", limits.co2_ppm), warm, cold)}</p>
+      <p class="note">
+        {tReport("method", { co2: format.quantity("co2", limits.co2_ppm), warm, cold })}
+      </p>
     </>
   );
 }
@@ -163,9 +166,12 @@ function useReport(path: string): WriteResult<ReportDocument> | undefined {
 }
 
 /** Gives periods in UTC titles such as "December 2026" or "14 Dec – 20 Dec 2026". */
-function periodTitles(language: string): (period: ReportPeriod) => string {
+function periodTitles(language: LanguageCode): (period: ReportPeriod) => string {
   const formatOf = (parts: Intl.DateTimeFormatOptions) =>
-    new Intl.DateTimeFormat(language === "en" ? "en-GB" : "pt-PT", { ...parts, timeZone: "UTC" });
+    new Intl.DateTimeFormat(language === "en" ? "en-GB" : LANGUAGE_TAGS[language], {
+      ...parts,
+      timeZone: "UTC",
+    });
   const month = formatOf({ month: "long", year: "numeric" });
   const first = formatOf({ day: "numeric", month: "short" });
   const last = formatOf({ day: "numeric", month: "short", year: "numeric" });

@@ -1,7 +1,7 @@
+import type { TFunction } from "i18next";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
-import type { Texts } from "../texts/english.ts";
 import type { Locale } from "../texts/locale.ts";
 
 /** Problems get this many letters, so that the headline fits a wall screen. */
@@ -19,19 +19,19 @@ export function glanceParts(
   problems: ProblemList,
   locale: Locale,
 ): readonly GlancePart[] {
-  const { texts } = locale;
+  const { t } = locale;
   const titles = titlesOf(problems, locale);
   const named = titles.filter(
     (_, at) => at === 0 || titles.slice(0, at + 1).join("").length <= TITLES_LENGTH_MAX,
   );
-  if (named.length < titles.length) named.push(texts.moreProblems);
+  if (named.length < titles.length) named.push(t("moreProblems"));
   const troubles = named.map((text) => ({ tone: "trouble", text }) as const);
 
   const rooms = [...office.rooms.values()];
   if (rooms.every(({ readings }) => Object.keys(readings).length === 0)) return troubles;
   return [
-    ...(troubles.length > 0 ? troubles : [{ tone: "fine", text: texts.allFine } as const]),
-    ...counts(rooms, office, texts).map((text) => ({ tone: "plain", text }) as const),
+    ...(troubles.length > 0 ? troubles : [{ tone: "fine", text: t("allFine") } as const]),
+    ...counts(rooms, office, t).map((text) => ({ tone: "plain", text }) as const),
   ];
 }
 
@@ -39,7 +39,7 @@ export function glanceParts(
 function counts(
   rooms: readonly RoomDocument[],
   office: LiveOffice,
-  texts: Texts,
+  t: TFunction<"common">,
 ): readonly string[] {
   const states = rooms.filter(({ bookable }) => bookable).map(({ state }) => state);
   const free = states.filter((state) => state === "free").length;
@@ -50,7 +50,7 @@ function counts(
   const areAllAway = people.length > 0 && people.every((person) => person.in === false);
   const isPeopleKnown = inside > 0 || (areAllAway && !isAnybodySeen);
   return [
-    ...(states.some((state) => state !== "unknown") ? [texts.roomsFree(free)] : []),
-    ...(isPeopleKnown ? [texts.peopleIn(inside)] : []),
+    ...(states.some((state) => state !== "unknown") ? [t("roomsFree", { count: free })] : []),
+    ...(isPeopleKnown ? [t("peopleIn", { count: inside })] : []),
   ];
 }

@@ -12,7 +12,7 @@ import { lazy } from "../parts/lazy.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { SearchButton } from "../search/search.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { useRoomPanel } from "./edit-room.tsx";
 import { glanceParts } from "./glance.ts";
 import { RoomCard } from "./room-card.tsx";
@@ -31,8 +31,8 @@ const GLANCE_LENGTH_MIN = 40;
 
 /** The start page: how the office is, all rooms, and who is in. */
 export function OfficeView({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
-  const floors = useMemo(() => floorsOf(office.rooms.values(), texts), [office.rooms, texts]);
+  const t = useTexts("common");
+  const floors = useMemo(() => floorsOf(office.rooms.values(), t), [office.rooms, t]);
   const [chosen, setChosen] = useState(ALL_FLOORS);
   const hasFloors = hasSeveralFloors(office.rooms.values());
   const floor = hasFloors ? floors.find(({ key }) => key === chosen) : undefined;
@@ -53,33 +53,33 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         <SearchButton />
       </div>
       <div class="title">
-        <h2 id="rooms-title">{texts.rooms}</h2>
-        {hasReadings && <a href="#/plan">{texts.showPlan}</a>}
-        {hasReadings && <a href="#/compare">{texts.history}</a>}
+        <h2 id="rooms-title">{t("rooms")}</h2>
+        {hasReadings && <a href="#/plan">{t("showPlan")}</a>}
+        {hasReadings && <a href="#/compare">{t("history")}</a>}
         {hasReadings && (
           <a
             href={floor ? `/wall?floor=${encodeURIComponent(floor.key)}` : "/wall"}
             target="_blank"
             rel="noreferrer"
           >
-            {floor ? texts.showFloorWall : texts.showWall}
+            {floor ? t("showFloorWall") : t("showWall")}
           </a>
         )}
         {adding.button}
-        {isDemo && <span class="tag">{texts.simulatedData}</span>}
+        {isDemo && <span class="tag">{t("simulatedData")}</span>}
         {(isDemo || office.recordings.size > 0) && <DemoLink />}
       </div>
       {isDemo && <AfterHours office={office} />}
       {adding.panel}
       {!hasReadings && (
         <p class="empty">
-          {texts.noSensors} <a href="#/devices">{texts.showConnected}</a>
+          {t("noSensors")} <a href="#/devices">{t("showConnected")}</a>
         </p>
       )}
       {hasFloors && (
         <FloorChoice
           options={[
-            [ALL_FLOORS, texts.allFloors],
+            [ALL_FLOORS, t("allFloors")],
             ...floors.map(({ key, title }) => [key, title] as const),
           ]}
           shown={floor?.key ?? ALL_FLOORS}
@@ -87,7 +87,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         />
       )}
       <div class={isDemo ? "tiles demo" : "tiles"}>
-        <ul aria-label={floor?.title ?? texts.rooms}>
+        <ul aria-label={floor?.title ?? t("rooms")}>
           {rooms.slice(0, shown).map((room) => (
             <RoomCard
               key={room.room}

@@ -18,7 +18,7 @@ import { SmallButton } from "../parts/controls.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { lookOf } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { presenceText, stateClass } from "./presence.ts";
 
 /** Other people may edit the plan at the same time. A guess. */
@@ -41,7 +41,7 @@ type PlanMode = "view" | "edit";
 
 /** The rooms of one floor on its plan, and a mode to move them. */
 export function PlanView({ office }: { office: LiveOffice }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const [plan, refresh] = usePolled("/v1/plan", REFRESH_MS, NO_PLAN);
   /** Positions that are being saved. */
   const [moved, setMoved] = useState<Readonly<Record<string, PlanPlace>>>({});
@@ -50,7 +50,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
   const [ratio, setRatio] = useState(DEFAULT_RATIO);
   const [error, setError] = useState("");
   const planElement = useRef<HTMLDivElement>(null);
-  const floors = floorsOf(office.rooms.values(), texts);
+  const floors = floorsOf(office.rooms.values(), t);
   const { key: floor = "", rooms = [] } =
     floors.find(({ key }) => key === chosenFloor) ?? floors[0] ?? {};
   const shownPicture = plan.pictures.find((picture) => picture.floor === floor);
@@ -61,7 +61,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
   const savePosition = async (room: string, position: PlanPlace) => {
     setMoved((before) => ({ ...before, [room]: position }));
     const result = await change([placeChange(room, position)]);
-    if (!result.ok) setError(errorText(result, texts));
+    if (!result.ok) setError(errorText(result, t));
     await refresh();
     setMoved(({ [room]: _, ...rest }) => rest);
   };
@@ -72,31 +72,31 @@ export function PlanView({ office }: { office: LiveOffice }) {
       floor,
       floors.map(({ key }) => key),
     );
-    if (slot === undefined) return setError(texts.tooManyPictures(PICTURES_MAX));
+    if (slot === undefined) return setError(t("tooManyPictures", { max: PICTURES_MAX }));
     const picture = await preparePicture(file);
-    if (picture === undefined) return setError(texts.badPicture);
+    if (picture === undefined) return setError(t("badPicture"));
     const bytes = new Uint8Array(await picture.arrayBuffer());
     const id = itemName(Date.now(), Math.random());
     const type = picture.type as PlanPicture["type"];
     const result = await change(pictureChanges({ slot, id, floor, type }, bytes));
-    setError(result.ok ? "" : errorText(result, texts));
+    setError(result.ok ? "" : errorText(result, t));
     await refresh();
   };
 
   return (
     <section aria-labelledby="plan-title">
       <div class="title">
-        <h2 id="plan-title">{texts.floorPlan}</h2>
-        <a href="#/">{texts.showCards}</a>
+        <h2 id="plan-title">{t("floorPlan")}</h2>
+        <a href="#/">{t("showCards")}</a>
         <SmallButton
           aria-pressed={mode === "edit"}
           onClick={() => setMode(mode === "edit" ? "view" : "edit")}
         >
-          {mode === "edit" ? texts.done : texts.editPlan}
+          {mode === "edit" ? t("done") : t("editPlan")}
         </SmallButton>
         {mode === "edit" && (
           <label class="file-button small">
-            {texts.choosePicture}
+            {t("choosePicture")}
             <input
               type="file"
               class="visually-hidden"
@@ -111,7 +111,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
         shown={floor}
         choose={setChosenFloor}
       />
-      {mode === "edit" && <p class="muted">{texts.planHelp}</p>}
+      {mode === "edit" && <p class="muted">{t("planHelp")}</p>}
       <p class="message" role="status">
         {error}
       </p>
@@ -124,7 +124,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
           <img
             src={pictureUrl}
             crossOrigin="anonymous"
-            alt={texts.floorPlan}
+            alt={t("floorPlan")}
             onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) =>
               setRatio(naturalHeight > 0 ? naturalWidth / naturalHeight : DEFAULT_RATIO)
             }
@@ -144,7 +144,7 @@ export function PlanView({ office }: { office: LiveOffice }) {
       </div>
       {shownPicture === undefined && (
         <p class="muted no-picture">
-          {texts.noPicture} {mode === "view" && texts.addPicture}
+          {t("noPicture")} {mode === "view" && t("addPicture")}
         </p>
       )}
     </section>
@@ -218,7 +218,8 @@ const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
 
 /** A room on the plan. It is a link, or in edit mode a button that can be moved. */
 function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const { temperature } = room.readings;
   const trouble = lookOf(useProblems().inRoom(room.room));
   const pointerPosition = (event: PointerEvent): PlanPlace | undefined => {
@@ -239,7 +240,7 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
         </span>
       )}
       <span class="name">
-        {trouble === undefined ? presenceText(room, texts) : texts.roomLooks[trouble]}
+        {trouble === undefined ? presenceText(room, t) : t(`roomLooks.${trouble}`)}
       </span>
     </>
   );
@@ -256,7 +257,7 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
       type="button"
       class={name}
       style={style}
-      title={texts.moveRoom(roomName(room.room))}
+      title={t("moveRoom", { room: roomName(room.room) })}
       onPointerDown={(event) => event.currentTarget.setPointerCapture(event.pointerId)}
       onPointerMove={(event) => {
         const moved = pointerPosition(event);

@@ -1,15 +1,15 @@
+import type { TFunction } from "i18next";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
-import type { Texts } from "../texts/english.ts";
 
 /** The state of a room in words. Undefined if it has no calendar, motion sensor or counter. */
-export function presenceText(room: RoomDocument, texts: Texts): string | undefined {
+export function presenceText(room: RoomDocument, t: TFunction<"common">): string | undefined {
   const { state, state_reason: reason, occupancy } = room;
   const { count } = occupancy;
   if (reason === "no-source") return undefined;
-  if (reason === "sensor-offline" && count !== null) return texts.lastCounted(count);
-  if (reason !== null) return texts.presences[reason];
-  return state === "in-use" && count ? texts.peopleHere(count) : texts.presences[state];
+  if (reason === "sensor-offline" && count !== null) return t("lastCounted", { count });
+  if (reason !== null) return t(`presences.${reason}`);
+  return state === "in-use" && count ? t("peopleHere", { count }) : t(`presences.${state}`);
 }
 
 /** The CSS class of a room's state. The class `empty` is taken by views without content. */

@@ -16,7 +16,7 @@ import { Icon, isIcon } from "../parts/icon.tsx";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { EmptyReason, runsWhileEmpty } from "../thermostats/empty-reason.tsx";
 import { lastTarget, Target, useRecentUndo } from "../thermostats/target.tsx";
@@ -54,7 +54,7 @@ interface Props {
 export const RoomCard = memo(function Card(props: Props) {
   const { room, problems, people, outputs = [], calendar, thermostat } = props;
   const locale = useLocale();
-  const { texts, settings } = locale;
+  const { t, settings } = locale;
   const [main, ...rest] = shownReadings(room, problems);
   const trouble = lookOf(problems);
   // The value that is wrong comes first, because the card has only one line.
@@ -91,14 +91,14 @@ export const RoomCard = memo(function Card(props: Props) {
       )}
       {thermostat && (isPaused || !outputs.length) && <ThermostatBadge thermostat={thermostat} />}
       <div class="card-line">
-        {main === undefined && !calendar && <span class="muted">{texts.noReadings}</span>}
+        {main === undefined && !calendar && <span class="muted">{t("noReadings")}</span>}
         {isStale && <SilentFor room={room} />}
         {air !== undefined && <StuffyAir reading={air.reading} />}
         {calendar && <BookingLine calendar={calendar} />}
-        {isSimulated && <span class="tag">{texts.simulated}</span>}
+        {isSimulated && <span class="tag">{t("simulated")}</span>}
         {people !== "" && (
           <span>
-            <span class="visually-hidden">{texts.peopleInRoom} </span>
+            <span class="visually-hidden">{t("peopleInRoom")} </span>
             <Icon name="people" /> {people}
           </span>
         )}
@@ -135,23 +135,23 @@ export const RoomCard = memo(function Card(props: Props) {
 
 /** Shows administrators the next step for a room without values. */
 function EmptyRoom({ room }: { room: string }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   if (!may(useUser(), "administer")) return null;
   return (
     <a class="small first-device" href={addDeviceHref({ room })}>
-      {texts.addFirstDevice}
+      {t("addFirstDevice")}
     </a>
   );
 }
 
 /** Says whether a room is free, if it has a sensor or a calendar for that. */
 export function PresenceTag({ room }: { room: RoomDocument }) {
-  const { texts } = useLocale();
-  const presence = presenceText(room, texts);
+  const t = useTexts("common");
+  const presence = presenceText(room, t);
   if (presence === undefined) return null;
   return (
     <p class={`presence ${stateClass(room)}`}>
-      <span class="visually-hidden">{texts.presence} </span>
+      <span class="visually-hidden">{t("presence")} </span>
       {presence}
     </p>
   );
@@ -181,10 +181,11 @@ export function shownReadings(
 }
 
 export function MainReading({ kind, reading }: KindReading) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   return (
     <p class={`temperature${reading.stale ? " stale" : ""}`} title={sourceText(reading, format)}>
-      <span class="visually-hidden">{texts.kinds[kind]} </span>
+      <span class="visually-hidden">{t(`${kind}.title`, { ns: "kinds" })} </span>
       <span class="value">{format.value(kind, reading.value)}</span>
       <span class="unit"> {format.unit(reading.unit)}</span>
     </p>
@@ -192,11 +193,13 @@ export function MainReading({ kind, reading }: KindReading) {
 }
 
 function StuffyAir({ reading }: { reading: RoomReading }) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   return (
     <b>
-      {format.value("co2", reading.value)} {format.unit(reading.unit)} {texts.kinds.co2}
-      <span> · {texts.stuffy}</span>
+      {format.value("co2", reading.value)} {format.unit(reading.unit)}{" "}
+      {t("co2.title", { ns: "kinds" })}
+      <span> · {t("stuffy")}</span>
     </b>
   );
 }
@@ -207,8 +210,11 @@ interface OtherReadingProps extends KindReading {
 }
 
 function OtherReading({ kind, reading, isRoomStale }: OtherReadingProps) {
-  const { texts, format } = useLocale();
-  const title = reading.mounted_on ? texts.contacts[reading.mounted_on] : texts.kinds[kind];
+  const { format } = useLocale();
+  const t = useTexts("common");
+  const title = reading.mounted_on
+    ? t(`contacts.${reading.mounted_on}`)
+    : t(`${kind}.title`, { ns: "kinds" });
   return (
     <div class={reading.stale ? "stale" : undefined} title={sourceText(reading, format)}>
       <dt>
@@ -217,7 +223,7 @@ function OtherReading({ kind, reading, isRoomStale }: OtherReadingProps) {
       </dt>{" "}
       <dd>
         <span class="value">{format.value(kind, reading.value)}</span> {format.unit(reading.unit)}
-        {reading.stale && !isRoomStale && <span class="note"> {texts.stale}</span>}
+        {reading.stale && !isRoomStale && <span class="note"> {t("stale")}</span>}
       </dd>
     </div>
   );
@@ -225,10 +231,11 @@ function OtherReading({ kind, reading, isRoomStale }: OtherReadingProps) {
 
 /** How long a room has had no update. */
 export function SilentFor({ room }: Pick<Props, "room">) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const youngestS = Math.min(...Object.values(room.readings).map(({ age_s }) => age_s));
   const text = useTimedText((nowMs) =>
-    texts.noUpdateFor(format.span(currentAge(youngestS, room.receivedMs, nowMs))),
+    t("noUpdateFor", { span: format.span(currentAge(youngestS, room.receivedMs, nowMs)) }),
   );
   return <b>{text}</b>;
 }

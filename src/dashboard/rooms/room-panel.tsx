@@ -13,8 +13,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText, type FailedRequest, send, withEdits } from "../connection/requests.ts";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
-import { useRoomPanelTexts } from "./room-panel-texts.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import "./room-panel.css";
 
 const CONFLICT = 409;
@@ -35,8 +34,8 @@ interface Edited {
 }
 
 export function RoomPanel({ office, room, close }: Props) {
-  const { texts } = useLocale();
-  const words = useRoomPanelTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("room-panel");
   const [edited, setEdited] = useState<Edited>({});
   const [address, setAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
@@ -49,15 +48,15 @@ export function RoomPanel({ office, room, close }: Props) {
   const fail = (failed: FailedRequest) => {
     const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
     setStatus("");
-    setError(isTaken ? words.nameTaken(name.trim()) : errorText(failed, texts));
+    setError(isTaken ? t("nameTaken", { name: name.trim() }) : errorText(failed, tCommon));
   };
 
   const store = async () => {
-    if (!isRoomName(name.trim())) return setError(words.badName);
+    if (!isRoomName(name.trim())) return setError(t("badName"));
 
     // The Pi tries an address before it is saved, and never shows it again.
     const feed = address.trim();
-    setStatus(feed && words.reading);
+    setStatus(feed && t("reading"));
     const read = feed ? await send("POST", "/v1/calendars/check", { address: feed }) : undefined;
     if (read?.ok === false) return fail(read);
 
@@ -70,7 +69,9 @@ export function RoomPanel({ office, room, close }: Props) {
     if (read === undefined || room === undefined) return close();
 
     const { bookings, skipped } = read.document as FeedCheckDocument;
-    setStatus(`${words.found(bookings)} ${skipped > 0 ? words.skipped(skipped) : ""}`);
+    setStatus(
+      `${t("found", { count: bookings })} ${skipped > 0 ? t("skipped", { count: skipped }) : ""}`,
+    );
     setAddress("");
   };
 
@@ -90,10 +91,10 @@ export function RoomPanel({ office, room, close }: Props) {
 
   return (
     <section class="panel room-panel" aria-labelledby="room-panel-title">
-      <h3 id="room-panel-title">{room ? words.settings : words.newRoom}</h3>
+      <h3 id="room-panel-title">{room ? t("settings") : t("newRoom")}</h3>
       <form onSubmit={submitting(save)} onInput={() => setError("")}>
         <div>
-          <label for="room-name">{texts.name}</label>
+          <label for="room-name">{tCommon("name")}</label>
           <input
             id="room-name"
             ref={focusOnOpen}
@@ -106,7 +107,7 @@ export function RoomPanel({ office, room, close }: Props) {
           />
         </div>
         <div>
-          <label for="room-floor">{texts.floorLabel}</label>
+          <label for="room-floor">{tCommon("floorLabel")}</label>
           <input
             id="room-floor"
             value={floor}
@@ -120,7 +121,7 @@ export function RoomPanel({ office, room, close }: Props) {
               <option key={one} value={one} />
             ))}
           </datalist>
-          {floors.size < 2 && <p class="note">{words.floorHint}</p>}
+          {floors.size < 2 && <p class="note">{t("floorHint")}</p>}
         </div>
         <div class="wide">
           <label>
@@ -129,12 +130,12 @@ export function RoomPanel({ office, room, close }: Props) {
               checked={edited.bookable ?? room?.bookable ?? true}
               onChange={(event) => setEdited({ ...edited, bookable: event.currentTarget.checked })}
             />{" "}
-            {words.bookable}
+            {t("bookable")}
           </label>
-          <p class="note">{words.bookableHint}</p>
+          <p class="note">{t("bookableHint")}</p>
         </div>
         <div class="wide">
-          <label for="room-calendar">{words.calendar}</label>
+          <label for="room-calendar">{t("calendar")}</label>
           <input
             id="room-calendar"
             value={address}
@@ -146,11 +147,11 @@ export function RoomPanel({ office, room, close }: Props) {
             onInput={(event) => setAddress(event.currentTarget.value)}
           />
           <p class="note" id="room-calendar-hint">
-            {hasCalendar ? words.calendarIsSet : words.calendarHint}
+            {hasCalendar ? t("calendarIsSet") : t("calendarHint")}
           </p>
           {hasCalendar && (
             <SmallButton onClick={() => removeCalendar(room.room)}>
-              {words.removeCalendar}
+              {t("removeCalendar")}
             </SmallButton>
           )}
         </div>
@@ -161,9 +162,9 @@ export function RoomPanel({ office, room, close }: Props) {
         )}
         <p class="wide actions">
           <button type="submit" aria-busy={isBusy}>
-            {room ? texts.save : words.add}
+            {room ? tCommon("save") : t("add")}
           </button>
-          <SecondaryButton onClick={close}>{texts.close}</SecondaryButton>
+          <SecondaryButton onClick={close}>{tCommon("close")}</SecondaryButton>
           <span role="status">{status}</span>
         </p>
       </form>
@@ -200,8 +201,9 @@ function withCalendar({ room, changes }: RoomChangesDocument, address: string): 
 
 /** Asks the Pi first, so that nobody confirms a deletion which is then refused. */
 function DeleteRoom({ room }: { readonly room: string }) {
-  const { texts, settings } = useLocale();
-  const words = useRoomPanelTexts();
+  const { settings } = useLocale();
+  const tCommon = useTexts("common");
+  const t = useTexts("room-panel");
   const [failed, setFailed] = useState<FailedRequest>();
   const inside = (failed?.status === CONFLICT && failed.errors) || [];
 
@@ -216,7 +218,7 @@ function DeleteRoom({ room }: { readonly room: string }) {
     setFailed(listed.ok ? undefined : listed);
     if (!listed.ok) return;
 
-    const question = words.deleteQuestion(roomName(listed.document.room));
+    const question = t("deleteQuestion", { room: roomName(listed.document.room) });
     if (!confirm(`${listed.document.warning}\n\n${question}`.trim())) return;
 
     const result = await change(listed.document.changes);
@@ -227,12 +229,12 @@ function DeleteRoom({ room }: { readonly room: string }) {
   return (
     <div class="delete-room">
       <p class="actions">
-        <SmallButton onClick={remove}>{words.delete}</SmallButton>
-        <span class="note">{words.deleteHint}</span>
+        <SmallButton onClick={remove}>{t("delete")}</SmallButton>
+        <span class="note">{t("deleteHint")}</span>
       </p>
       {failed && (
         <p role="alert">
-          {inside.length > 0 ? words.notEmpty(roomName(room)) : errorText(failed, texts)}
+          {inside.length > 0 ? t("notEmpty", { room: roomName(room) }) : errorText(failed, tCommon)}
           {inside.map(({ place: [table, id = ""], detail }, at) => (
             <Fragment key={id}>
               {at === 0 ? " " : ", "}

@@ -14,7 +14,7 @@ import { ProblemPanel } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { withoutLook } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { Target, TargetActions } from "../thermostats/target.tsx";
 import { BookingList } from "./bookings.tsx";
 import { useRoomPanel } from "./edit-room.tsx";
@@ -25,14 +25,14 @@ const Thermostat = lazy(async () => (await import("../thermostats/thermostat.tsx
 
 /** One room: its current readings, and a chart that can compare it with other rooms. */
 export function RoomView({ office, room }: { office: LiveOffice; room: string }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const problems = useProblems().inRoom(room);
   const document = office.rooms.get(room);
   const editing = useRoomPanel(office, document);
   if (document === undefined) {
     return (
       <p class="empty">
-        {texts.noRoom(room)} <a href="#/">{texts.rooms}</a>
+        {t("noRoom", { room })} <a href="#/">{t("rooms")}</a>
       </p>
     );
   }
@@ -46,7 +46,7 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
     (kind) => document.readings[kind] !== undefined,
   );
   const measurement = (kind: ReadingKind) => {
-    return { title: texts.kinds[kind], kind, source: roomSource(room) };
+    return { title: t(`${kind}.title`, { ns: "kinds" }), kind, source: roomSource(room) };
   };
   const values = (
     <>
@@ -63,7 +63,7 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
   return (
     <>
       <div class="title">
-        <a href="#/">‹ {texts.allRooms}</a>
+        <a href="#/">‹ {t("allRooms")}</a>
         <h2>{roomName(room)}</h2>
         <PresenceTag room={document} />
         {people !== undefined && (
@@ -71,9 +71,9 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
             <Icon name="people" /> {people}
           </p>
         )}
-        {isSimulated && <span class="tag">{texts.simulated}</span>}
+        {isSimulated && <span class="tag">{t("simulated")}</span>}
         <a href={`/sign?room=${room}`} target="_blank" rel="noreferrer">
-          {texts.doorSign.title}
+          {t("doorSign.title")}
         </a>
         {editing.button}
       </div>
@@ -81,7 +81,7 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
       <ProblemPanel problems={withoutLook(problems)} />
       {calendar && (
         <section class="panel room-bookings">
-          <h3>{texts.bookings.title}</h3>
+          <h3>{t("bookings.title")}</h3>
           <BookingList calendar={calendar} />
         </section>
       )}
@@ -104,7 +104,8 @@ export function RoomView({ office, room }: { office: LiveOffice; room: string })
 }
 
 function CurrentReadings({ document, children }: RenderableProps<{ document: RoomDocument }>) {
-  const { texts, settings } = useLocale();
+  const { settings } = useLocale();
+  const t = useTexts("common");
   const problems = useProblems().inRoom(document.room);
   const advice = document.advice.map((text) => adviceIn(settings.language, text));
   const percent = Math.round((document.occupancy.likelihood ?? 0) * 100);
@@ -113,14 +114,21 @@ function CurrentReadings({ document, children }: RenderableProps<{ document: Roo
     <section class="panel current-readings" aria-label={roomName(document.room)}>
       <dl>
         {shownReadings(document, problems).map(({ kind, reading }) => (
-          <Value key={kind} title={texts.kinds[kind]} kind={kind} reading={reading} />
+          <Value
+            key={kind}
+            title={t(`${kind}.title`, { ns: "kinds" })}
+            kind={kind}
+            reading={reading}
+          />
         ))}
       </dl>
       {children}
       {advice.length > 0 && <p class="advice">{advice.join(" ")}</p>}
       <p class="source">
-        {percent > 0 && percent < 100 && `${texts.likelihood(percent)}. `}
-        {sensors.size > 0 ? texts.measuredBy([...sensors].sort().join(", ")) : texts.noReadings}
+        {percent > 0 && percent < 100 && `${t("likelihood", { percent })}. `}
+        {sensors.size > 0
+          ? t("measuredBy", { sensors: [...sensors].sort().join(", ") })
+          : t("noReadings")}
       </p>
     </section>
   );
@@ -128,7 +136,8 @@ function CurrentReadings({ document, children }: RenderableProps<{ document: Roo
 
 /** The target of a room without a thermostat. If no rule follows it, it can only be removed. */
 function RoomTarget({ document }: { document: RoomDocument }) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const user = useUser();
   const { room, readings, targets, cleared, followed_targets } = document;
   if (!followed_targets.includes("temperature")) {
@@ -137,7 +146,7 @@ function RoomTarget({ document }: { document: RoomDocument }) {
     return (
       <div class="room-target">
         <p class="note">
-          {texts.target} {format.temperature(Number(target.value))}. {texts.notFollowed}
+          {t("target")} {format.temperature(Number(target.value))}. {t("notFollowed")}
         </p>
         <TargetActions room={room} target={{ ...target, undo: null }} />
       </div>

@@ -13,6 +13,8 @@ import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { LIMITS, ruleSentence, type WrittenRule } from "./sentence.ts";
 
+const SWITCHED_KINDS = ["ventilation", "light", "switch"] as const;
+
 /** The office's rules as sentences, and the ready rules that it does not have yet. */
 export function Rules({ schema, path, value, change }: ListProps) {
   const { texts, office } = useForm();
@@ -47,14 +49,14 @@ export function Rules({ schema, path, value, change }: ListProps) {
           />
         </Item>
       ))}
-      <h4>{texts.rules.add}</h4>
+      <h4>{texts.t("rules.add")}</h4>
       {ready.map(([name, rule]) => (
         <button type="button" class="ready" key={name} onClick={() => add(name, rule)}>
           {sentence(rule)}
         </button>
       ))}
       <button type="button" class="ready" onClick={addOwn}>
-        {texts.rules.own}
+        {texts.t("rules.own")}
       </button>
     </div>
   );
@@ -70,7 +72,7 @@ function outputsForRules({ outputs }: LiveOffice) {
 function Editor({ schema, path, value, change }: ListProps) {
   const { texts, office, rooms } = useForm();
   const { language } = useLocale().settings;
-  const { rules: words, word } = texts;
+  const { t, word } = texts;
   const rule: WrittenRule = mappingOf(value);
   // A limit that is being typed keeps its key, without a value.
   const set = (fields: WrittenRule, without: readonly string[] = []) => {
@@ -121,11 +123,13 @@ function Editor({ schema, path, value, change }: ListProps) {
   };
   const cause = rule.window ? "window" : (rule.kind ?? "");
   const kinds = named(ROOM_KINDS.filter((kind) => !isBooleanKind(kind)));
-  const causes: Option[] = [...kinds, ["window", words.windowOpen], ["", words.noValue]];
-  const places = rooms.map(({ key, name }): Option => [key, words.inRoom(name)]);
+  const causes: Option[] = [...kinds, ["window", t("rules.windowOpen")], ["", t("rules.noValue")]];
+  const places = rooms.map(({ key, name }): Option => [key, t("rules.inRoom", { room: name })]);
   const outputs = outputsForRules(office).filter(({ room }) => room === (rule.room ?? room));
   const devices = [
-    ...Object.entries(words.all).filter(([key]) => outputs.some(({ kind }) => kind === key)),
+    ...SWITCHED_KINDS.filter((key) => outputs.some(({ kind }) => kind === key)).map(
+      (key): Option => [key, t(`rules.all.${key}`)],
+    ),
     ...outputs.map(({ output, name, room }): Option => [output, `${roomName(room)}: ${name}`]),
   ];
   const period = rule.hours?.includes("-") ? rule.hours : "08:00-18:00";
@@ -139,25 +143,29 @@ function Editor({ schema, path, value, change }: ListProps) {
             {control(limit)}
           </>
         ))}
-        {cause && control("for", words.for)}
+        {cause && control("for", t("rules.for"))}
       </div>
       <div class="line">
-        {choice("while", [["", words.anybody], ...named(["occupied", "empty"])])}
-        {choice("room", [["", words.anyRoom], ...places])}
-        {choice("hours", [["", words.anyHour], ...named(["working"]), [period, words.between]])}
+        {choice("while", [["", t("rules.anybody")], ...named(["occupied", "empty"])])}
+        {choice("room", [["", t("rules.anyRoom")], ...places])}
+        {choice("hours", [
+          ["", t("rules.anyHour")],
+          ...named(["working"]),
+          [period, t("rules.between")],
+        ])}
         {rule.hours === period && control("hours")}
       </div>
-      {control("days", words.onlyOn)}
-      {cause && control("say", words.say)}
+      {control("days", t("rules.onlyOn"))}
+      {cause && control("say", t("rules.say"))}
       {cause !== "window" && !rule.needs && (
         <div class="line">
-          {words.switchOn} {choice("switch", [["", words.nothing], ...devices])}
+          {t("rules.switchOn")} {choice("switch", [["", t("rules.nothing")], ...devices])}
           <Mistake path={`${path}.switch`} />
         </div>
       )}
       {rule.kind && (
         <details class="more">
-          <summary class="small">{texts.more}</summary>
+          <summary class="small">{texts.t("more")}</summary>
           <Field {...field("hysteresis")} />
         </details>
       )}

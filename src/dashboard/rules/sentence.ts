@@ -6,6 +6,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
 
 export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
 
@@ -20,7 +21,7 @@ export function ruleSentence(
   rule: WrittenRule,
   { outputs }: LiveOffice,
   { settings: { language }, format }: Locale,
-  { rules: words, word }: SettingsTexts,
+  { t, word }: SettingsTexts,
 ): string {
   const { kind, room, hours, days, say, switch: wanted } = rule;
   const list = (items: readonly string[]) => new Intl.ListFormat(language).format(items);
@@ -33,22 +34,25 @@ export function ruleSentence(
     const unit = format.unit(unitOf(kind));
     const amount = `${format.number(shown, shown % 1 === 0 ? 0 : 1)}\u00a0${unit}`;
     const name = word(kind).replace(/^.(?=\p{Ll})/u, (first) => first.toLowerCase());
-    return `${word(limit)} ${kind === "temperature" ? amount : words.amountOf(amount, name)}`;
+    const measure = kind === "temperature" ? amount : t("rules.amountOf", { amount, kind: name });
+    return `${word(limit)} ${measure}`;
   });
-  const cause = rule.window ? words.windowOpen : limits.join(` ${words.or} `);
-  const device = outputs.get(`${wanted}`)?.name ?? words.all[`${wanted}`] ?? wanted;
+  const cause = rule.window ? t("rules.windowOpen") : limits.join(` ${t("rules.or")} `);
+  const device =
+    outputs.get(`${wanted}`)?.name ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
   const actions = [
-    say && `${words.say} “${adviceIn(language, say)}”`,
-    wanted && `${words.switchOn} ${device}`,
+    say && t("rules.sayAdvice", { advice: adviceIn(language, say) }),
+    wanted && t("rules.switchOnDevice", { device }),
   ];
   const parts = [
     cause && rule.for
-      ? `${cause} ${words.for} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}`
+      ? t("rules.causeFor", { cause, span: rule.for.replace(/ ?(?=[a-z])/, "\u00a0") })
       : cause,
-    rule.needs && words.needsCooling,
+    rule.needs && t("rules.needsCooling"),
     rule.while && word(rule.while),
-    room ? words.inRoom(roomName(room)) : words.anyRoom,
-    days && words.onDays(list(RULE_DAYS.filter((day) => days.includes(day)).map(word))),
+    room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom"),
+    days &&
+      t("rules.onDays", { days: list(RULE_DAYS.filter((day) => days.includes(day)).map(word)) }),
     hours && (hours === "working" ? word(hours) : hours.replace("-", "–")),
     list(actions.flatMap((action) => action || [])),
   ];

@@ -1,5 +1,6 @@
 import { useProblems } from "../problems/reader-problems.ts";
 import { lookOf } from "../problems/room-look.ts";
+import { useTexts } from "../texts/locale.ts";
 import "./door-sign.css";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
@@ -42,17 +43,17 @@ interface SignState {
 /** Whether one room is free, to be read from three metres. It needs nobody to touch it. */
 export function DoorSign({ office, connection }: ScreenProps) {
   const locale = useLocale();
-  const { texts, format } = locale;
+  const { t, format } = locale;
   const clock = useTimedText(() => format.officeClock(nodeNowMs()));
   useUnattended(connection);
   // Old values would call a room free that somebody has taken since.
   const isLive = connection.state === "live";
   const room = isLive ? office.rooms.get(ROOM) : undefined;
   const calendar = office.bookings.get(ROOM);
-  const missing = isLive ? texts.noRoom(ROOM) : texts.noPiAnswers;
+  const missing = isLive ? t("noRoom", { room: ROOM }) : t("noPiAnswers");
   const { state, word, until, note }: SignState = room
     ? signState(room, calendar, locale)
-    : { state: "unknown", word: texts.presences.unknown, note: missing };
+    : { state: "unknown", word: t("presences.unknown"), note: missing };
   const name = roomName(ROOM);
   return (
     <main class={`door-sign ${state}`} ref={useShownRoom<HTMLElement>(ROOM)}>
@@ -73,7 +74,7 @@ export function DoorSign({ office, connection }: ScreenProps) {
         <div class="door-details">
           {calendar && (
             <section class="door-bookings">
-              <h2>{texts.bookings.title}</h2>
+              <h2>{t("bookings.title")}</h2>
               <BookingList calendar={calendar} />
             </section>
           )}
@@ -88,29 +89,31 @@ export function DoorSign({ office, connection }: ScreenProps) {
 function signState(
   room: RoomDocument,
   calendar: BookingsDocument | undefined,
-  { texts, format }: Locale,
+  { t, format }: Locale,
 ): SignState {
-  const { doorSign: words, presences } = texts;
   const { state } = room;
-  const text = presenceText(room, texts) ?? words.noSource;
-  const untilText = (at: string | undefined) => at && words.until(format.officeClock(at));
-  if (state === "unknown") return { state, word: presences.unknown, note: text };
+  const text = presenceText(room, t) ?? t("doorSign.noSource");
+  const untilText = (at: string | undefined) =>
+    at && t("doorSign.until", { time: format.officeClock(at) });
+  if (state === "unknown") return { state, word: t("presences.unknown"), note: text };
   if (state === "empty") return { state: "free", word: text };
   if (state === "free") {
     const next = calendar?.bookings[0]?.from;
-    const until = next && format.isOfficeToday(next) ? untilText(next) : calendar && words.allDay;
+    const until =
+      next && format.isOfficeToday(next) ? untilText(next) : calendar && t("doorSign.allDay");
     return { state, word: text, until };
   }
-  const word = presences[state];
+  const word = t(`presences.${state}`);
   const until = calendar && untilText(bookedUntil(calendar));
   const isUnbooked = calendar?.now === "not-booked";
-  const notes = [text === word ? [] : text, isUnbooked ? texts.bookings.notBooked : []];
+  const notes = [text === word ? [] : text, isUnbooked ? t("bookings.notBooked") : []];
   return { state, word, until, note: notes.flat().join(" · ") };
 }
 
 function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument }) {
   const [{ places }] = usePolled("/v1/plan", PLAN_MS, NO_PLAN);
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const free = [...office.rooms.values()]
     .filter(({ state }) => state === "free")
     .map((room) => ({ room, calendar: office.bookings.get(room.room) }));
@@ -118,12 +121,12 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
   if (room === undefined) return null;
   const next = calendar?.bookings[0]?.from;
   const details = [
-    floorKey(room) !== floorKey(from) && floorTitle(room, texts),
-    next && format.isOfficeToday(next) && texts.doorSign.until(format.officeClock(next)),
+    floorKey(room) !== floorKey(from) && floorTitle(room, t),
+    next && format.isOfficeToday(next) && t("doorSign.until", { time: format.officeClock(next) }),
   ];
   return (
     <section>
-      <h2>{texts.doorSign.nearest}</h2>
+      <h2>{t("doorSign.nearest")}</h2>
       <p>
         <b>{roomName(room.room)}</b> <span>{details.filter(Boolean).join(", ")}</span>
       </p>
@@ -133,20 +136,21 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
 
 /** The current temperature and CO₂. Old values are left out. */
 function Air({ room: { room, readings } }: { readonly room: RoomDocument }) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const degrees = currentTemperature(readings.temperature);
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
   const isStuffy = lookOf(useProblems().inRoom(room)) === "stuffy";
   if (degrees === undefined && co2 === undefined) return null;
   return (
     <section>
-      <h2>{texts.doorSign.air}</h2>
+      <h2>{t("doorSign.air")}</h2>
       <p>
         {degrees !== undefined && <b class="value">{format.quantity("temperature", degrees)} </b>}
         {co2 !== undefined && (
           <span class={isStuffy ? "poor" : undefined}>
-            {isStuffy && `${texts.stuffy}, `}
-            {format.quantity("co2", co2)} {texts.kinds.co2}
+            {isStuffy && `${t("stuffy")}, `}
+            {format.quantity("co2", co2)} {t("co2.title", { ns: "kinds" })}
           </span>
         )}
       </p>

@@ -19,7 +19,7 @@ import { bookedUntil, presenceText, stateClass } from "../rooms/presence.ts";
 import { currentTemperature, MainReading, SilentFor, shownReadings } from "../rooms/room-card.tsx";
 import { useShownRoom } from "../rooms/shown-rooms.ts";
 import { roomName } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { type ScreenProps, useUnattended } from "./unattended.ts";
 
@@ -46,8 +46,8 @@ const FLOOR = new URLSearchParams(location.search).get("floor");
 
 /** All rooms, or those of one floor, to be read from three metres. It needs nobody to touch it. */
 export function WallView({ office, connection }: ScreenProps) {
-  const { texts } = useLocale();
-  const floors = floorsOf(office.rooms.values(), texts);
+  const t = useTexts("common");
+  const floors = floorsOf(office.rooms.values(), t);
   const floor =
     floors.find(({ key }) => key === FLOOR) ??
     floors.find(({ rooms }) => FLOOR !== null && rooms[0]?.floor === FLOOR);
@@ -61,7 +61,7 @@ export function WallView({ office, connection }: ScreenProps) {
   const first = Number(page) * capacity;
   const shown = rooms.slice(first, first + capacity);
   const names = peopleIn(office);
-  const unknown = unknownPeopleText(office, texts);
+  const unknown = unknownPeopleText(office, t);
   const pageHost = new URL(lastingUrl(location.origin, office.self.office_url)).host;
   const tiles = pages > 1 ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
@@ -74,10 +74,10 @@ export function WallView({ office, connection }: ScreenProps) {
   return (
     <main class={`wall${isNight ? " night" : ""}`}>
       <div class="wall-top">
-        {FLOOR !== null && <h1>{floor?.title ?? texts.noRoomsOn(FLOOR)}</h1>}
+        {FLOOR !== null && <h1>{floor?.title ?? t("noRoomsOn", { floor: FLOOR })}</h1>}
         <Glance office={here} problems={problems} />
-        {isAllSimulated(office) && <span class="tag">{texts.simulatedData}</span>}
-        {office.recordings.size > 0 && <span class="tag">{texts.recordedData}</span>}
+        {isAllSimulated(office) && <span class="tag">{t("simulatedData")}</span>}
+        {office.recordings.size > 0 && <span class="tag">{t("recordedData")}</span>}
         <WallClock />
       </div>
       <ul class="wall-tiles" style={{ "--columns": columns, "--rows": Math.ceil(tiles / columns) }}>
@@ -89,16 +89,18 @@ export function WallView({ office, connection }: ScreenProps) {
             class="wall-people"
             style={{ gridColumnEnd: `span ${columns - (shown.length % columns)}` }}
           >
-            <h2>{texts.whosIn}</h2>
+            <h2>{t("whosIn")}</h2>
             {names.length > 0 && <p>{names.join(", ")}</p>}
-            {names.length === 0 && <p class="wall-hint">{unknown || texts.registerAt(pageHost)}</p>}
+            {names.length === 0 && (
+              <p class="wall-hint">{unknown || t("registerAt", { host: pageHost })}</p>
+            )}
             {names.length > 0 && unknown !== "" && <p class="wall-unknown">{unknown}</p>}
           </li>
         )}
       </ul>
       {connection.state === "lost" && (
         <p class="wall-lost" role="alert">
-          {texts.noPiAnswers} {texts.lastKnownValues}
+          {t("noPiAnswers")} {t("lastKnownValues")}
         </p>
       )}
       {pages > 1 && (
@@ -116,20 +118,21 @@ function limitedTo(office: LiveOffice, shown: readonly Received<RoomDocument>[])
 }
 
 function WallTile({ room, office }: { room: Received<RoomDocument>; office: LiveOffice }) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const calendar = office.bookings.get(room.room);
   const thermostat = office.thermostats.get(room.room);
   const name = roomName(room.room);
-  const presence = presenceText(room, texts);
+  const presence = presenceText(room, t);
   const problems = useProblems().inRoom(room.room);
   const [main] = shownReadings(room, problems);
   const [problem] = titlesOf(withoutLook(problems), useLocale());
   const look = lookOf(problems);
   const isStale = look === "silent";
-  const air = look === "stuffy" ? texts.stuffy : "";
+  const air = look === "stuffy" ? t("stuffy") : "";
   const isJustBooked = room.state === "booked" && room.state_reason === null;
   const until = !isStale && isJustBooked && calendar && bookedUntil(calendar);
-  const state = until ? texts.bookings.until(format.officeClock(until)) : (presence ?? "");
+  const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");
   const separator = state !== "" && air !== "" ? " · " : "";
   const element = useShownRoom(room.room);
   return (

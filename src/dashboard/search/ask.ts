@@ -71,11 +71,11 @@ function queryOf(question: string, { settings: { language, degrees } }: Locale) 
 
 async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
   const result = await resultOf(signedFetch(`/v1/ask?${queryOf(question, locale)}`));
-  if (!result.ok) return { answer: result.detail || locale.texts.noAnswer };
+  if (!result.ok) return { answer: result.detail || locale.t("noAnswer") };
 
   const document = result.document as AnswerDocument;
   const offer = offerOf(document, locale);
-  if (offer !== undefined) return { answer: locale.texts.pressToDo, isUnderstood: true, offer };
+  if (offer !== undefined) return { answer: locale.t("pressToDo"), isUnderstood: true, offer };
 
   const { answer, suggestions = [], intent } = document;
   return { answer, suggestions, isUnderstood: intent !== "unknown" };
@@ -83,13 +83,14 @@ async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
 
 function offerOf(answer: AnswerDocument, locale: Locale): Offer | undefined {
   const { switch: wish, target, thermostat } = answer;
-  const { texts } = locale;
+  const { t } = locale;
   if (thermostat !== undefined) {
     const { room, mode } = thermostat;
-    const label = `${target ? targetText(target, locale) : roomName(room)} · ${texts.turnTo[mode]}`;
+    const subject = target ? targetText(target, locale) : roomName(room);
+    const label = `${subject} · ${t(`turnTo.${mode}`)}`;
     const run = async () => {
       const result = await change(turnChanges(thermostat));
-      if (!result.ok) return errorText(result, texts);
+      if (!result.ok) return errorText(result, t);
       return target ? setTarget(target, locale) : withThermostat(label, room, locale);
     };
     return { label, run };
@@ -100,27 +101,27 @@ function offerOf(answer: AnswerDocument, locale: Locale): Offer | undefined {
   if (wish === undefined) return undefined;
 
   const span = wish.for === undefined ? "" : ` (${wish.for})`;
-  const label = `${roomName(wish.room)} · ${wish.output}: ${texts.switchTo[wish.state]}${span}`;
+  const label = `${roomName(wish.room)} · ${wish.output}: ${t(`switchTo.${wish.state}`)}${span}`;
   return { label, run: () => switchNow(wish, locale) };
 }
 
 type AskedTarget = NonNullable<AnswerDocument["target"]>;
 
-function targetText({ room, kind, value }: AskedTarget, { texts, format }: Locale): string {
-  return `${roomName(room)} · ${texts.target}: ${format.quantity(kind, value)}`;
+function targetText({ room, kind, value }: AskedTarget, { t, format }: Locale): string {
+  return `${roomName(room)} · ${t("target")}: ${format.quantity(kind, value)}`;
 }
 
 /** Sets the target that somebody wrote, such as "set the lab to 21". The card offers to undo it. */
 async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
   const { room, kind, value } = target;
-  const { texts } = locale;
+  const { t } = locale;
   const known = await fetchDocument<RoomDocument>(`/v1/rooms/${room}`);
   const result = await change([
     targetChange(room, kind, value, known?.targets[kind]?.value ?? null),
   ]);
-  if (!result.ok) return errorText(result, texts);
+  if (!result.ok) return errorText(result, t);
   const done = targetText(target, locale);
-  if (!known?.followed_targets.includes(kind)) return `${done}. ${texts.notFollowed}`;
+  if (!known?.followed_targets.includes(kind)) return `${done}. ${t("notFollowed")}`;
   return kind === "temperature" ? withThermostat(done, room, locale) : done;
 }
 

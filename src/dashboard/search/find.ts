@@ -1,3 +1,4 @@
+import type { TFunction } from "i18next";
 import { editDistance } from "#base/text/edits";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { DeviceDocument } from "#office/devices/schemas";
@@ -9,7 +10,6 @@ import { plainText } from "../parts/plain-text.ts";
 import { findHosts, makerOf, namesOf } from "../people/hosts.ts";
 import { presenceOfPerson } from "../people/whos-in.tsx";
 import { type ProblemList, type ReaderProblems, titlesOf } from "../problems/reader-problems.ts";
-import type { Texts } from "../texts/english.ts";
 import { roomText } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 
@@ -39,12 +39,12 @@ export function findables(
   problems: ReaderProblems,
   devices: readonly DeviceDocument[],
 ): readonly Findable[] {
-  const { texts } = locale;
+  const { t } = locale;
   const troubleIn = (some: ProblemList) => titlesOf(some, locale)[0] ?? "";
   const hasFloors = hasSeveralFloors(rooms.values());
   const placeOf = (key: string | null | undefined) => {
     const room = rooms.get(key ?? "");
-    const floor = hasFloors && room?.floor ? texts.floor(room.floor) : "";
+    const floor = hasFloors && room?.floor ? t("floor", { floor: room.floor }) : "";
     const name = roomText(key ?? "", room?.name || nameOfRoomKey(key ?? ""));
     return { name, floor, building: room?.building ?? "" };
   };
@@ -52,7 +52,7 @@ export function findables(
     const { name: roomName, floor } = placeOf(room);
     const trouble = troubleIn(problems.about("pi", id));
     const isFaulty = trouble !== "";
-    const how = state === "alive" && isFaulty ? trouble : texts.nodeStates[state];
+    const how = state === "alive" && isFaulty ? trouble : t(`nodeStates.${state}`);
     return { type: "pi", name, note: noteOf(how, roomName, floor), href: piHref(id), isFaulty };
   });
   return [
@@ -64,7 +64,7 @@ export function findables(
     ...[...people.values()].map((one): Findable => {
       const { person, in: isIn, room } = one;
       const where = isIn && room ? placeOf(room) : { name: "", floor: "" };
-      const note = noteOf(texts.personStates[presenceOfPerson(one)], where.name, where.floor);
+      const note = noteOf(t(`personStates.${presenceOfPerson(one)}`), where.name, where.floor);
       return { type: "person", name: person, note, href: "#/people" };
     }),
     ...pis.filter(({ isFaulty }) => !isFaulty),
@@ -84,10 +84,10 @@ export function findAll(
   text: string,
   all: readonly Findable[],
   hosts: readonly HostDocument[],
-  texts: Texts,
+  t: TFunction<"common">,
 ): { readonly found: readonly Findable[]; readonly isCertain: boolean } {
   const named = search(text, all);
-  const addressed = searchHosts(text, hosts, texts);
+  const addressed = searchHosts(text, hosts, t);
   const isName = named[0] !== undefined && rankOf(wordsOf(text), named[0]) >= RANK_OF_NAME;
   if (!isName && addressed.length > 0 && /[\d:]/.test(text)) {
     return { found: [...addressed, ...named], isCertain: true };
@@ -99,13 +99,13 @@ export function findAll(
 function searchHosts(
   text: string,
   hosts: readonly HostDocument[],
-  texts: Texts,
+  t: TFunction<"common">,
 ): readonly Findable[] {
   if (text.trim() === "") return [];
-  return findHosts(text, hosts, texts).map((host) => ({
+  return findHosts(text, hosts, t).map((host) => ({
     type: "host",
-    name: namesOf(host, texts)[0] ?? texts.unknownDevice,
-    note: noteOf(host.ip ?? "", host.mac, makerOf(host, texts)),
+    name: namesOf(host, t)[0] ?? t("unknownDevice"),
+    note: noteOf(host.ip ?? "", host.mac, makerOf(host, t)),
     href: networkHref("all", host.mac),
   }));
 }

@@ -7,7 +7,7 @@ import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { sortedHosts } from "../people/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { QUESTION_LENGTH_MAX, useQuestions } from "./ask.ts";
 import { type Findable, findAll, findables } from "./find.ts";
 
@@ -20,12 +20,12 @@ const isSearching = new Shared(false);
 
 /** Opens the search. A view has one: the start page a wide one, the others one in the header. */
 export function SearchButton() {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   return (
     <div class="search">
-      <SecondaryButton id="search" aria-label={texts.search} onClick={() => isSearching.set(true)}>
+      <SecondaryButton id="search" aria-label={t("search")} onClick={() => isSearching.set(true)}>
         <Icon name="search" />
-        <span>{texts.search}</span>
+        <span>{t("search")}</span>
         <span class="key" aria-hidden="true">
           /
         </span>
@@ -65,7 +65,7 @@ function open({ href }: Findable): void {
 
 function SearchPanel({ office }: { office: LiveOffice }) {
   const locale = useLocale();
-  const { texts } = locale;
+  const { t } = locale;
   const problems = useProblems();
   const [text, setText] = useState("");
   const [moved, setMoved] = useState<number | undefined>(undefined);
@@ -75,7 +75,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   // Not updated with each change of the office while somebody reads the list.
   const all = useMemo(() => findables(office, locale, problems, devices), [devices]);
   const hosts = useMemo(() => sortedHosts(office.network.values()), []);
-  const { found, isCertain } = useMemo(() => findAll(text, all, hosts, texts), [text, all]);
+  const { found, isCertain } = useMemo(() => findAll(text, all, hosts, t), [text, all]);
   const shown = answer === "" || isCertain ? found.slice(0, SHOWN_MAX) : [];
   const chosen = moved ?? (isCertain ? 0 : -1);
   const isEmpty = text.trim() === "";
@@ -114,7 +114,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
           {offer.label}
         </SmallButton>
       )}
-      {(isEmpty ? texts.askExamples : suggestions).map((one) => (
+      {(isEmpty ? t("askExamples", { returnObjects: true }) : suggestions).map((one) => (
         <SmallButton key={one} onClick={() => askNow(one)}>
           {one}
         </SmallButton>
@@ -127,16 +127,10 @@ function SearchPanel({ office }: { office: LiveOffice }) {
       class="search-panel"
       role="dialog"
       aria-modal="true"
-      aria-label={texts.search}
+      aria-label={t("search")}
       onKeyDown={({ key }) => key === "Escape" && close()}
     >
-      <button
-        type="button"
-        class="backdrop"
-        tabindex={-1}
-        aria-label={texts.done}
-        onClick={close}
-      />
+      <button type="button" class="backdrop" tabindex={-1} aria-label={t("done")} onClick={close} />
       <div class="box">
         <div class="entry">
           <input
@@ -146,8 +140,8 @@ function SearchPanel({ office }: { office: LiveOffice }) {
             aria-expanded={shown.length > 0}
             aria-controls="search-results"
             aria-activedescendant={shown[chosen] && `found-${chosen}`}
-            aria-label={texts.searchHelp}
-            placeholder={texts.searchHelp}
+            aria-label={t("searchHelp")}
+            placeholder={t("searchHelp")}
             autocomplete="off"
             maxLength={QUESTION_LENGTH_MAX}
             value={text}
@@ -159,14 +153,14 @@ function SearchPanel({ office }: { office: LiveOffice }) {
             onKeyDown={onKeyDown}
           />
           <button type="button" disabled={isEmpty} onClick={() => askNow(text)}>
-            {texts.ask}
+            {t("ask")}
           </button>
         </div>
         <p class="answer" role="status">
           {answer}
         </p>
         {isEmpty && questions}
-        <div id="search-results" role="listbox" aria-label={texts.search} hidden={!shown.length}>
+        <div id="search-results" role="listbox" aria-label={t("search")} hidden={!shown.length}>
           {shown.map(({ type, name, note, href, isFaulty }, at) => (
             <a
               key={`${type} ${href} ${name}`}
@@ -179,14 +173,14 @@ function SearchPanel({ office }: { office: LiveOffice }) {
             >
               <b>{name}</b>
               <span class="note">{note}</span>
-              <span class="type">{texts.found[type]}</span>
+              <span class="type">{t(`found.${type}`)}</span>
             </a>
           ))}
         </div>
         {shown.length > 0 && found.length > shown.length && (
-          <p class="muted">{texts.moreFound(found.length - shown.length)}</p>
+          <p class="muted">{t("moreFound", { count: found.length - shown.length })}</p>
         )}
-        {found.length === 0 && answer === "" && !isEmpty && <p class="muted">{texts.enterAsks}</p>}
+        {found.length === 0 && answer === "" && !isEmpty && <p class="muted">{t("enterAsks")}</p>}
         {/* Below the list, so that a late suggestion moves nothing. */}
         {!isEmpty && questions}
       </div>

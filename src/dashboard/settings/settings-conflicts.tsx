@@ -33,27 +33,29 @@ export function Conflicts({ schema, stored, save }: Props) {
   const text = (key: string, value: unknown): string => {
     if (isMapping(value)) return ruleSentence(value, office, locale, texts);
     const field = schemaAt(schema, key, stored.values);
-    return texts.value(field, key, value ?? field.default) || texts.none;
+    return texts.value(field, key, value ?? field.default) || texts.t("none");
   };
   const lost = stored.lost.filter(({ at }) => Date.now() - Date.parse(at) < CONFLICT_MS_MAX);
   return (
     <>
       {lost.map(({ key, value, who, at, winner }) => (
         <section class="panel conflict" key={`${key} ${at}`}>
-          <p role="status">{texts.lost(who, time(at), winner, text(key, applied(key)))}</p>
+          <p role="status">
+            {texts.t("lost", { who, when: time(at), winner, applied: text(key, applied(key)) })}
+          </p>
           <p>
             <b>{texts.field(key, "").title}</b>: {text(key, value)}
           </p>
           <SecondaryButton onClick={() => save(replacing(key, value, stored.values))}>
-            {texts.useThis}
+            {texts.t("useThis")}
           </SecondaryButton>
         </section>
       ))}
       {stored.refused.map(({ key, reason }) => (
         <section class="panel conflict" key={key}>
-          <p role="status">{texts.refused(reason)}</p>
+          <p role="status">{texts.t("refused", { reason })}</p>
           <SecondaryButton onClick={() => save({ [key]: null })}>
-            {texts.remove} {key}
+            {texts.t("remove")} {key}
           </SecondaryButton>
         </section>
       ))}

@@ -5,7 +5,10 @@ import { useForm } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Fields, List, Mistake } from "../forms/settings-form.tsx";
 import { Rules } from "../rules/rules.tsx";
+import { optionalText } from "../texts/optional-text.ts";
 import { WeekSettings } from "./week-settings.tsx";
+
+const VISITOR_ROLES = ["use", "view", "none"] as const;
 
 /** Most offices use these. The others are folded until they are set. */
 const USUAL = ["week", "advice", "announce", "access.visitors"];
@@ -38,8 +41,8 @@ export function Section({ section, isWanted, schema: all, values, change }: Prop
   return (
     <details class="panel" open={isOpen.current}>
       <summary>
-        <h3>{texts.sectionTitles[section] ?? title}</h3>
-        <span class="muted">{texts.sectionHelps[section] ?? help}</span>
+        <h3>{optionalText(texts.t, "sectionTitles", section) ?? title}</h3>
+        <span class="muted">{optionalText(texts.t, "sectionHelps", section) ?? help}</span>
       </summary>
       {section === name && <Mistake path={name} />}
       <Content
@@ -84,7 +87,7 @@ function Visitors({ schema, values, change }: Omit<ContentProps, "section" | "na
     change(withValue(values, ["visitors"], value === standard ? undefined : value));
   return (
     <div class="one-of">
-      {Object.entries(texts.visitors).map(([value, text]) => (
+      {VISITOR_ROLES.map((value) => (
         <label key={value}>
           <input
             type="radio"
@@ -92,7 +95,7 @@ function Visitors({ schema, values, change }: Omit<ContentProps, "section" | "na
             checked={value === (values.visitors ?? standard)}
             onChange={() => choose(value)}
           />
-          {text}
+          {texts.t(`visitors.${value}`)}
         </label>
       ))}
       <Mistake path="access.visitors" />

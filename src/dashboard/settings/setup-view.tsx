@@ -41,7 +41,8 @@ export function SetupView({ office, page, part }: Props) {
     office,
     rooms: [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) })),
   };
-  const [title, contents] = texts.pages[page];
+  const title = texts.t(`pages.${page}.title`);
+  const contents = texts.t(`pages.${page}.help`);
   const sections = <Sections page={page} part={part} settings={settings} />;
   return (
     <FormContext.Provider value={context}>
@@ -54,7 +55,7 @@ export function SetupView({ office, page, part }: Props) {
             <Account />
           </div>
           {loaded && (
-            <Conflicts {...loaded} save={(patch) => void settings.save(patch, texts.saved)} />
+            <Conflicts {...loaded} save={(patch) => void settings.save(patch, texts.t("saved"))} />
           )}
           {page === "access" ? (
             <AccessPage office={office} part={part}>
@@ -80,21 +81,21 @@ interface PageProps {
 
 function PageLinks({ page, settings: { changedPages, wrongPages } }: PageProps) {
   const { texts } = useForm();
-  const shared = useLocale().texts;
+  const { t } = useLocale();
   return (
-    <nav class="setup-links" aria-label={shared.tabs.setup}>
+    <nav class="setup-links" aria-label={t("tabs.setup")}>
       {SETUP_PAGES.map((one) => (
         <a key={one} href={setupHref(one)} aria-current={one === page ? "page" : undefined}>
-          {texts.pages[one][0]}
+          {texts.t(`pages.${one}.title`)}
           {wrongPages.includes(one) ? (
-            <b class="unsaved wrong" role="img" aria-label={texts.hasMistake} />
+            <b class="unsaved wrong" role="img" aria-label={texts.t("hasMistake")} />
           ) : (
             changedPages.includes(one) && (
-              <b class="unsaved" role="img" aria-label={shared.notSaved} />
+              <b class="unsaved" role="img" aria-label={t("notSaved")} />
             )
           )}
           {/* Screen readers get this line under the page's title. */}
-          <small aria-hidden="true">{texts.pages[one][1]}</small>
+          <small aria-hidden="true">{texts.t(`pages.${one}.help`)}</small>
         </a>
       ))}
     </nav>
@@ -104,7 +105,8 @@ function PageLinks({ page, settings: { changedPages, wrongPages } }: PageProps) 
 function Sections({ page, part, settings }: PageProps & { readonly part: string }) {
   const { texts } = useForm();
   const { loaded, hasFailed, values, edit, saveDraft } = settings;
-  if (loaded === undefined) return <p class="empty">{hasFailed ? texts.failed : texts.loading}</p>;
+  if (loaded === undefined)
+    return <p class="empty">{hasFailed ? texts.t("failed") : texts.t("loading")}</p>;
 
   const readable = SETUP_SECTIONS[page].filter(
     (section) => loaded.stored.is_complete || !INTEGRATIONS.includes(section),
@@ -148,13 +150,13 @@ function SaveBar({ page, settings }: PageProps) {
   return (
     <div class={`save${isEmpty ? " empty-save" : ""}`}>
       <div role="status">
-        <p>{message?.text ?? (hasDraft ? texts.unsaved : "")}</p>
+        <p>{message?.text ?? (hasDraft ? texts.t("unsaved") : "")}</p>
         {pages.some((one) => one !== page) && (
           <p class="places">
-            {isWrong ? texts.mistakesUnder : texts.changesUnder}
+            {isWrong ? texts.t("mistakesUnder") : texts.t("changesUnder")}
             {pages.map((one) => (
               <a key={one} href={setupHref(one)}>
-                {texts.pages[one][0]}
+                {texts.t(`pages.${one}.title`)}
               </a>
             ))}
           </p>
@@ -166,17 +168,17 @@ function SaveBar({ page, settings }: PageProps) {
         ))}
       </div>
       {undo !== undefined && (
-        <SecondaryButton onClick={() => void settings.save(undo, texts.undone)}>
-          {texts.undo}
+        <SecondaryButton onClick={() => void settings.save(undo, texts.t("undone"))}>
+          {texts.t("undo")}
         </SecondaryButton>
       )}
       {hasDraft && (
         <>
           {/* It belongs to the form, so that Enter in a field saves. A page can have no form. */}
           <button type="submit" form="settings" onClick={submitting(saveDraft)}>
-            {texts.save}
+            {texts.t("save")}
           </button>
-          <SecondaryButton onClick={settings.discard}>{texts.discard}</SecondaryButton>
+          <SecondaryButton onClick={settings.discard}>{texts.t("discard")}</SecondaryButton>
         </>
       )}
     </div>

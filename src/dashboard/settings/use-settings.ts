@@ -78,7 +78,7 @@ export function useSettings(texts: SettingsTexts) {
 
     const wrong = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
     setMistakes(new Map(wrong.map((one) => [one.place.slice(1).join("."), one])));
-    setMessage({ text: wrong.length > 0 ? texts.mistakes : errorText(result, locale.texts) });
+    setMessage({ text: wrong.length > 0 ? texts.t("mistakes") : errorText(result, locale.t) });
   };
   const edit = (section: string, value: unknown) => {
     const base = { ...Object.fromEntries(added), ...(draft?.base ?? stored) };
@@ -107,7 +107,7 @@ export function useSettings(texts: SettingsTexts) {
     edit,
     discard,
     save,
-    saveDraft: () => (changes ? save(changes, texts.saved, draft.base) : discard()),
+    saveDraft: () => (changes ? save(changes, texts.t("saved"), draft.base) : discard()),
   };
 }
 
@@ -155,8 +155,8 @@ async function savePatch(patch: Values, seen: Values, texts: SettingsTexts): Pro
   if (changes === undefined) return NO_ANSWER;
 
   const kept = changes.filter((one) => !own.includes(one)).map(keptLine);
-  const isAccepted = kept.length === 0 || confirm([texts.confirmKept, ...kept].join("\n"));
-  return isAccepted ? change(changes) : failure(texts.notSaved);
+  const isAccepted = kept.length === 0 || confirm([texts.t("confirmKept"), ...kept].join("\n"));
+  return isAccepted ? change(changes) : failure(texts.t("notSaved"));
 }
 
 /** A visitor's target or phone, such as `target/lab/temperature: 21`. A phone's code is secret. */

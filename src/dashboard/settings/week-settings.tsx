@@ -43,7 +43,7 @@ export function WeekSettings({ schema, values, change }: Props) {
     });
   const dateInput = (end: "first" | "last") => (
     <label>
-      {texts.holiday[end]}
+      {texts.t(`holiday.${end}`)}
       <input
         type="date"
         value={next[end]}
@@ -63,7 +63,7 @@ export function WeekSettings({ schema, values, change }: Props) {
           <p key={holiday}>
             {holiday.split("..").map(dateText).join(" – ")}{" "}
             <SmallButton onClick={() => changeHolidays(holidays.filter((one) => one !== holiday))}>
-              {texts.remove}
+              {texts.t("remove")}
             </SmallButton>
           </p>
         ))}
@@ -75,10 +75,10 @@ export function WeekSettings({ schema, values, change }: Props) {
               type="checkbox"
               onChange={() => setNext({ ...next, isYearly: !next.isYearly })}
             />
-            {texts.holiday.yearly}
+            {texts.t("holiday.yearly")}
           </label>
           <SecondaryButton disabled={next.first === ""} onClick={add}>
-            {texts.holiday.add}
+            {texts.t("holiday.add")}
           </SecondaryButton>
         </div>
       </fieldset>

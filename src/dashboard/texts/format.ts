@@ -1,10 +1,12 @@
+import type { TFunction } from "i18next";
+import type { LanguageCode } from "#base/language/languages";
+import { LANGUAGE_TAGS } from "#base/language/languages";
 import type { Unit } from "#base/readings/kind";
 import { isBooleanKind, KINDS, UNITS, unitOf } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { PageSettings } from "../browser/preferences.ts";
-import type { Texts } from "./english.ts";
 
 export type ReadingKind = ReadingDocument["kind"];
 
@@ -20,7 +22,11 @@ const FAHRENHEIT_AT_FREEZING = 32;
 /** Formats numbers, units and times for the user's language and temperature unit. */
 export type LocaleFormat = ReturnType<typeof createFormat>;
 
-export function createFormat({ language, degrees }: PageSettings, texts: Texts, zone?: string) {
+export function createFormat(
+  { language, degrees }: PageSettings,
+  t: TFunction<"common">,
+  zone?: string,
+) {
   const numbers = new Map<number, Intl.NumberFormat>();
   const number = (value: number, digits: number) => {
     const formatter = numbers.get(digits) ?? numberFormat(language, digits);
@@ -51,16 +57,16 @@ export function createFormat({ language, degrees }: PageSettings, texts: Texts, 
     return { date, time };
   };
   const valueText = (kind: ReadingKind, value: number | boolean): string => {
-    if (kind === "motion") return value === true ? texts.motion : texts.noMotion;
-    if (kind === "relay") return texts.switched(value === true ? "on" : "off", "switch");
+    if (kind === "motion") return value === true ? t("motion") : t("noMotion");
+    if (kind === "relay") return t(value === true ? "switched.on" : "switched.off");
     // A closed contact is a closed door.
-    if (typeof value === "boolean") return value ? texts.closed : texts.open;
+    if (typeof value === "boolean") return value ? t("closed") : t("open");
     return number(toUserUnit(kind, value), KINDS[kind].decimals);
   };
   return {
     /** For example "12 s" or "5 min". */
     span,
-    ago: (seconds: number) => (seconds < 3 ? texts.justNow : texts.ago(span(seconds))),
+    ago: (seconds: number) => (seconds < 3 ? t("justNow") : t("ago", { span: span(seconds) })),
     /** For example "09:41", or "Mon 09:41" if it was not today. */
     clock: (at: string) => clockText(new Date(at), day),
     /** Like `clock`, but the date for a time so long ago that its weekday would mislead. */
@@ -128,9 +134,8 @@ function zonedFormat(timeZone: string | undefined): Intl.DateTimeFormat {
   }
 }
 
-function numberFormat(language: string, digits: number): Intl.NumberFormat {
-  const tag = language === "pt" ? "pt-PT" : "en";
-  return new Intl.NumberFormat(tag, {
+function numberFormat(language: LanguageCode, digits: number): Intl.NumberFormat {
+  return new Intl.NumberFormat(LANGUAGE_TAGS[language], {
     minimumFractionDigits: digits,
     maximumFractionDigits: digits,
   });
@@ -140,11 +145,11 @@ function numberFormat(language: string, digits: number): Intl.NumberFormat {
 export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
 
 const knownRooms = new Map<string, RoomDocument>();
-let demoTexts: Texts["demo"] = {};
+let demoTexts: Readonly<Record<string, string>> = {};
 
 /** Sets the translations for the names of simulated rooms. Real ones stay as typed. */
-export function translateDemo(texts: Texts): void {
-  demoTexts = texts.demo;
+export function translateDemo(t: TFunction<"common">): void {
+  demoTexts = t("demoRooms", { returnObjects: true });
 }
 
 /** The name of a room, in the user's language if the room is simulated. */

@@ -1,24 +1,21 @@
+import type { TFunction } from "i18next";
 import { createContext } from "preact";
-import { useContext } from "preact/hooks";
+import { useContext, useMemo } from "preact/hooks";
+import type { Catalogues } from "#base/language/catalogues";
+import { textsIn } from "#base/language/translate";
 import {
   loadChoices,
   type PageChoices,
   type PageSettings,
   settingsWith,
 } from "../browser/preferences.ts";
-import { english, type Texts } from "./english.ts";
 import { createFormat, type LocaleFormat, translateDemo } from "./format.ts";
-import { portuguese } from "./portuguese.ts";
-
-const LANGUAGES: Readonly<Record<PageSettings["language"], Texts>> = {
-  en: english,
-  pt: portuguese,
-};
 
 /** The settings of this page, with the texts and number formats that follow from them. */
 export interface Locale {
   readonly settings: PageSettings;
-  readonly texts: Texts;
+  /** The common texts, for functions that are no components. */
+  readonly t: TFunction<"common">;
   readonly format: LocaleFormat;
   change(chosen: PageChoices): void;
 }
@@ -29,9 +26,9 @@ export function createLocale(
   change: Locale["change"],
   zone?: string,
 ): Locale {
-  const texts = LANGUAGES[settings.language];
-  translateDemo(texts);
-  return { settings, texts, format: createFormat(settings, texts, zone), change };
+  const t = textsIn(settings.language, "common");
+  translateDemo(t);
+  return { settings, t, format: createFormat(settings, t, zone), change };
 }
 
 export const LocaleContext = createContext<Locale>(
@@ -40,4 +37,10 @@ export const LocaleContext = createContext<Locale>(
 
 export function useLocale(): Locale {
   return useContext(LocaleContext);
+}
+
+/** The function `t` of i18next for one catalogue of `src/locales`, in the reader's language. */
+export function useTexts<Name extends keyof Catalogues>(catalogue: Name): TFunction<Name> {
+  const { language } = useLocale().settings;
+  return useMemo(() => textsIn(language, catalogue), [language, catalogue]);
 }

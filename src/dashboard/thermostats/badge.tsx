@@ -3,7 +3,7 @@
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { Icon } from "../parts/icon.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 
 /** A room's target in °C. Undefined if nothing follows it, or its thermostat aims at another. */
 export function appliedTarget(room: RoomDocument, thermostat?: ThermostatDocument) {
@@ -15,7 +15,7 @@ export function appliedTarget(room: RoomDocument, thermostat?: ThermostatDocumen
 
 /** An icon and a word for what a thermostat does. Nothing while the room just has its target. */
 export function ThermostatBadge({ thermostat }: { readonly thermostat: ThermostatDocument }) {
-  const { texts } = useLocale();
+  const t = useTexts("common");
   const { state, action, preset } = thermostat;
   const work = action === "heating" || action === "cooling" ? action : undefined;
   const usual = preset === "saving" ? preset : work;
@@ -24,7 +24,7 @@ export function ThermostatBadge({ thermostat }: { readonly thermostat: Thermosta
   return (
     <p class={`thermostat-badge ${badge}`}>
       <Icon name={badge === "off" ? "switch" : badge === "frost" ? "heating" : badge} />{" "}
-      <span>{texts.thermostatBadges[badge]}</span>
+      <span>{t(`thermostatBadges.${badge}`)}</span>
     </p>
   );
 }

@@ -1,3 +1,4 @@
+import type { TFunction } from "i18next";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { targetChange } from "#office/rooms/changes";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
@@ -7,9 +8,8 @@ import { useTimedText } from "../browser/use-now.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
-import type { Texts } from "../texts/english.ts";
 import type { LocaleFormat } from "../texts/format.ts";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** One press of a button, in the user's unit. People can feel it and a valve can hold it. */
 const STEP_C = 0.5;
@@ -61,7 +61,8 @@ export function useRecentUndo(target: AnyTargetDocument | undefined): number | n
 
 /** A room's target temperature, how far the room is from it, and buttons to change it. */
 export function Target({ room, target, temperature, scheduled, usual, undo }: Props) {
-  const { texts, format, settings } = useLocale();
+  const { format, settings } = useLocale();
+  const t = useTexts("common");
   const user = useUser();
   const [edited, setEdited] = useState<number | undefined>(undefined);
   const [error, setError] = useState("");
@@ -106,22 +107,24 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
     const result = await change([targetChange(room, "temperature", rounded(value), first, from)]);
     // The same value again changes nothing that would end the wait.
     if (!result.ok || (rounded(value) === stored && !timer.current)) setEdited(undefined);
-    if (!result.ok) setError(errorText(result, texts));
+    if (!result.ok) setError(errorText(result, t));
   };
 
-  const others = target === undefined ? "" : concurrentText(target, texts, format);
+  const others = target === undefined ? "" : concurrentText(target, t, format);
   // Until the node has answered, most people can.
   const isFixed = user !== undefined && !may(user, "use", room);
   if (isFixed && shown === undefined) return null;
   const undoButton = target && undo !== undefined && !isFixed && edited === undefined && (
     <>
-      <span class="who">{texts.who(target)}</span>
+      <span class="who">{whoSet(target, t)}</span>
       {" · "}
       <SmallButton
-        aria-label={undo === null ? texts.removeTarget : texts.undoTarget(format.temperature(undo))}
+        aria-label={
+          undo === null ? t("removeTarget") : t("undoTarget", { value: format.temperature(undo) })
+        }
         onClick={() => void save(undo)}
       >
-        {undo === null ? texts.undo : texts.backTo(format.temperature(undo))}
+        {undo === null ? t("undo") : t("backTo", { value: format.temperature(undo) })}
       </SmallButton>
     </>
   );
@@ -129,23 +132,23 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
     <div class="target">
       {shown === undefined ? (
         <>
-          <SecondaryButton onClick={() => press(0)}>{texts.setTarget}</SecondaryButton>
+          <SecondaryButton onClick={() => press(0)}>{t("setTarget")}</SecondaryButton>
           {undoButton && <span class="target-state">{undoButton}</span>}
         </>
       ) : (
         <>
           <span class="stepper">
             {!isFixed && (
-              <button type="button" aria-label={texts.lowerTarget} onClick={() => press(-1)}>
+              <button type="button" aria-label={t("lowerTarget")} onClick={() => press(-1)}>
                 −
               </button>
             )}
             <span class={`value${edited === undefined ? "" : " pending"}`}>
-              <span class="visually-hidden">{texts.target} </span>
+              <span class="visually-hidden">{t("target")} </span>
               {format.temperature(shown)}
             </span>
             {!isFixed && (
-              <button type="button" aria-label={texts.raiseTarget} onClick={() => press(1)}>
+              <button type="button" aria-label={t("raiseTarget")} onClick={() => press(1)}>
                 +
               </button>
             )}
@@ -173,30 +176,31 @@ interface ActionsProps {
 
 /** Says who set the target, and can undo that or remove the target. */
 export function TargetActions({ room, target, dial }: ActionsProps) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   const [error, setError] = useState("");
   const { undo } = target;
-  const others = concurrentText(target, texts, format);
+  const others = concurrentText(target, t, format);
   const save = async (value: number | null) => {
     const result = await change([targetChange(room, "temperature", value, target.value)]);
-    setError(result.ok ? "" : errorText(result, texts));
+    setError(result.ok ? "" : errorText(result, t));
   };
   return (
     <>
       <p class="target-actions">
         <span class="muted">
-          {(target.value === null && !dial ? texts.removedBy : texts.setBy)(texts.who(target))}
+          {t(target.value === null && !dial ? "removedBy" : "setBy", { who: whoSet(target, t) })}
         </span>
         {dial && others !== "" && <span class="note poor">{others}</span>}
         {may(useUser(), "use", room) && (
           <>
             {typeof undo === "number" && undo !== (dial ?? target.value) && (
               <SmallButton onClick={() => void save(undo)}>
-                {texts.undoTarget(format.temperature(undo))}
+                {t("undoTarget", { value: format.temperature(undo) })}
               </SmallButton>
             )}
             {target.value !== null && !dial && (
-              <SmallButton onClick={() => void save(null)}>{texts.removeTarget}</SmallButton>
+              <SmallButton onClick={() => void save(null)}>{t("removeTarget")}</SmallButton>
             )}
           </>
         )}
@@ -215,31 +219,41 @@ function rounded(degC: number | null): number | null {
 }
 
 function Difference({ temperature, target }: { temperature: number; target: number }) {
-  const { texts, format } = useLocale();
+  const { format } = useLocale();
+  const t = useTexts("common");
   if (Math.abs(temperature - target) <= ON_TARGET_C_MAX)
-    return <span class="difference on-target">✓ {texts.onTarget}</span>;
+    return <span class="difference on-target">✓ {t("onTarget")}</span>;
   // Compares the rounded values that the page shows: 22.0 is 0.5 below 22.5.
   const [now, wanted] = [temperature, target].map((one) =>
     Math.round(format.toUserUnit("temperature", one) * 10),
   );
   const text = `${format.number(Math.abs((now ?? 0) - (wanted ?? 0)) / 10, 1)}°`;
   return temperature > target ? (
-    <span class="difference above">▲ {texts.aboveTarget(text)}</span>
+    <span class="difference above">▲ {t("aboveTarget", { difference: text })}</span>
   ) : (
-    <span class="difference below">▼ {texts.belowTarget(text)}</span>
+    <span class="difference below">▼ {t("belowTarget", { difference: text })}</span>
   );
 }
 
 /** Names targets that were set elsewhere at the same time. */
 function concurrentText(
   { concurrent }: AnyTargetDocument,
-  texts: Texts,
+  t: TFunction<"common">,
   format: LocaleFormat,
 ): string {
   const changes = concurrent.map(({ value, by }) =>
     typeof value === "number"
-      ? texts.alsoSet(format.temperature(value), by)
-      : texts.alsoCleared(by),
+      ? t("alsoSet", { value: format.temperature(value), by })
+      : t("alsoCleared", { by }),
   );
   return changes.join("; ");
+}
+
+/** The Pi names a visitor in English. */
+function whoSet(
+  { who, phone_of: owner, anonymous }: Pick<AnyTargetDocument, "who" | "phone_of" | "anonymous">,
+  t: TFunction<"common">,
+): string {
+  if (owner !== undefined) return t("phoneOf", { owner });
+  return anonymous ? t("visitor") : who;
 }

@@ -14,10 +14,10 @@ import { may, useUser } from "../connection/user.ts";
 import { reasonOf } from "../control/outputs.tsx";
 import { HowToGetPermission } from "../forms/allowed.tsx";
 import { CardError, RadioButtons } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { ThermostatBadge } from "./badge.tsx";
 import { lastTarget, Target, TargetActions } from "./target.tsx";
-import { useThermostatTexts, Week } from "./week.tsx";
+import { Week } from "./week.tsx";
 
 /** Three quarters of a circle, open at the bottom. */
 const ARC = "M18.9 81.1a44 44 0 1 1 62.2 0";
@@ -31,8 +31,8 @@ interface Props {
 /** A room's thermostat and its week. The children are the room's values and its chart. */
 export function Thermostat({ office, room, thermostat, children }: RenderableProps<Props>) {
   const locale = useLocale();
-  const { texts, format, settings } = locale;
-  const words = useThermostatTexts();
+  const { t: tCommon, format, settings } = locale;
+  const t = useTexts("week");
   const [error, setError] = useState("");
   const why = useRef<HTMLParagraphElement>(null);
   const { room: key, mode, modes, state, preset, temperature, target, saving } = thermostat;
@@ -46,7 +46,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
   const shown = isSaving ? saving : target;
   const save = async (changes: readonly Change[]) => {
     const result = await change(changes);
-    setError(result.ok ? "" : errorText(result, texts));
+    setError(result.ok ? "" : errorText(result, tCommon));
   };
   const button = (text: string, changes: readonly Change[], look = "secondary small") => {
     const press = () => {
@@ -65,7 +65,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
   const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id) ?? []);
   return (
     <div class="with-thermostat">
-      <section class={`panel thermostat ${mode} ${thermostat.action}`} aria-label={words.title}>
+      <section class={`panel thermostat ${mode} ${thermostat.action}`} aria-label={t("title")}>
         <div class="dial" style={{ "--target": shown, "--now": temperature }}>
           <svg class="scale" viewBox="0 0 100 100" aria-hidden="true">
             <path d={ARC} />
@@ -76,7 +76,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
           <ThermostatBadge thermostat={thermostat} />
           <Target room={key} target={last} scheduled={shown} usual={target} />
           <p class="measured">
-            {words.now} <b>{temperature === null ? "–" : degrees(temperature)}</b>
+            {t("now")} <b>{temperature === null ? "–" : degrees(temperature)}</b>
           </p>
         </div>
         <p class={isFault ? "because fault" : "because"} role="status" tabindex={-1} ref={why}>
@@ -92,16 +92,16 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
         {isAllowed ? (
           <>
             <p class="actions">
-              {mode === "off" && button(words.turnOn, [modeChange(key, modes.at(-1) ?? mode)], "")}
+              {mode === "off" && button(t("turnOn"), [modeChange(key, modes.at(-1) ?? mode)], "")}
               {today !== null &&
-                button(words.makeUsual, shownUsualChanges(thermostat, today, today))}
-              {isByPerson && button(words.backToSchedule, toPreset())}
-              {isSaving && !isByPerson && button(words.usualToday, toPreset("usual"))}
-              {!isSaving && mode !== "off" && button(words.saveToday, toPreset("saving"))}
+                button(t("makeUsual"), shownUsualChanges(thermostat, today, today))}
+              {isByPerson && button(t("backToSchedule"), toPreset())}
+              {isSaving && !isByPerson && button(t("usualToday"), toPreset("usual"))}
+              {!isSaving && mode !== "off" && button(t("saveToday"), toPreset("saving"))}
             </p>
             <RadioButtons
-              title={words.mode}
-              options={modes.map((value) => [value, words.modes[value]])}
+              title={t("mode")}
+              options={modes.map((value) => [value, t(`modes.${value}`)])}
               selected={mode}
               onSelect={(next) => void save([modeChange(key, next)])}
             />

@@ -11,9 +11,7 @@ import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
 import { WeekHours } from "../forms/week-hours.tsx";
 import { Folded } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
-import { thermostatEnglish } from "../texts/thermostat-english.ts";
-import { thermostatPortuguese } from "../texts/thermostat-portuguese.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
 /** Holidays are listed this far ahead, and at most this many. */
@@ -22,14 +20,10 @@ const HOLIDAYS_MAX = 4;
 
 type Settings = { readonly values: { readonly week?: { readonly holidays?: readonly string[] } } };
 
-export function useThermostatTexts() {
-  return useLocale().settings.language === "pt" ? thermostatPortuguese : thermostatEnglish;
-}
-
 /** The next seven days of a room, in the office's time zone. Each row also reads as a text. */
 export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const { format, settings } = useLocale();
-  const words = useThermostatTexts();
+  const t = useTexts("week");
   const { hours, time_zone: zone, usual, usual_cooling = usual, saving, mode } = thermostat;
   const [office] = usePolled<Settings>("/v1/settings", MINUTE_MS, { values: {} });
   const holidays = office.values.week?.holidays ?? [];
@@ -40,7 +34,7 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
   const dayAt = (days: number) => {
     const { date, weekday } = localTime("UTC", Date.parse(now.date) + days * DAY_MS);
     const isHoliday = holidays.some((holiday) => covers(holiday, date));
-    const text = hours[WEEKDAYS[weekday] ?? "monday"].replace("closed", words.closed);
+    const text = hours[WEEKDAYS[weekday] ?? "monday"].replace("closed", t("closed"));
     const noon = `${date}T12:00`;
     return { noon, isHoliday, part: isHoliday ? undefined : parts[weekday], text };
   };
@@ -50,14 +44,14 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
   const weekdays = new Intl.DateTimeFormat(settings.language, { weekday: "short" });
   return (
     <section class={`panel room-week ${mode}`} aria-labelledby="week-title">
-      <h3 id="week-title">{words.week}</h3>
+      <h3 id="week-title">{t("week")}</h3>
       <p class="legend">
         <span class="usual">
-          {words.usual} {format.temperature(usual)}
-          {usual_cooling > usual && `, ${words.whenCooling} ${format.temperature(usual_cooling)}`}
+          {t("usual")} {format.temperature(usual)}
+          {usual_cooling > usual && `, ${t("whenCooling")} ${format.temperature(usual_cooling)}`}
         </span>
         <span>
-          {words.saving} {format.temperature(saving)}
+          {t("saving")} {format.temperature(saving)}
         </span>
       </p>
       <dl style={{ "--now": now.minute }}>
@@ -69,8 +63,8 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
           const style = { "--night": night, "--from": from, "--to": to < from ? DAY_MINUTES : to };
           return (
             <div key={noon} style={style}>
-              <dt>{at === 0 ? words.today : weekdays.format(new Date(noon))}</dt>
-              <dd>{isHoliday ? <b>{words.holiday}</b> : text.replace("-", "–")}</dd>
+              <dt>{at === 0 ? t("today") : weekdays.format(new Date(noon))}</dt>
+              <dd>{isHoliday ? <b>{t("holiday")}</b> : text.replace("-", "–")}</dd>
             </div>
           );
         })}
@@ -80,10 +74,16 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
           <span key={hour}>{hour}</span>
         ))}
       </p>
-      {dates.length > 0 && <p class="note">{words.holidays(dates, later.length - dates.length)}</p>}
+      {dates.length > 0 && (
+        <p class="note">
+          {t(later.length > dates.length ? "holidaysAndMore" : "holidays", {
+            dates: dates.join(", "),
+          })}
+        </p>
+      )}
       <p class="note">
-        {thermostat.own_hours ? words.ownHours : words.officeHours} ({zone}).{" "}
-        {isAdministrator && <a href="#/settings/hours">{words.officeWeek}</a>}
+        {thermostat.own_hours ? t("ownHours") : t("officeHours")} ({zone}).{" "}
+        {isAdministrator && <a href="#/settings/hours">{t("officeWeek")}</a>}
       </p>
       {isAdministrator && <OwnHours thermostat={thermostat} />}
     </section>
@@ -92,8 +92,8 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
 
 /** Gives a room its own hours, or those of the office again. */
 function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
-  const { texts } = useLocale();
-  const words = useThermostatTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("week");
   const [edited, setEdited] = useState<WrittenHours>();
   const days = edited ?? thermostat.hours;
   const save = async (hours: WrittenHours | undefined) => {
@@ -102,12 +102,12 @@ function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
     return result;
   };
   return (
-    <Folded title={words.changeHours}>
-      <Form button={texts.save} success={words.saved} submit={() => save(days)}>
+    <Folded title={t("changeHours")}>
+      <Form button={tCommon("save")} success={t("saved")} submit={() => save(days)}>
         <WeekHours days={days} change={setEdited} />
       </Form>
       {thermostat.own_hours && (
-        <Form button={words.useOfficeHours} submit={() => save(undefined)} isMinor />
+        <Form button={t("useOfficeHours")} submit={() => save(undefined)} isMinor />
       )}
     </Folded>
   );

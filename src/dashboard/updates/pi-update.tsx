@@ -5,23 +5,25 @@ import type { PiUpdateDocument } from "#office/updates/schemas";
 import { change } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
-import { useUpdates, useUpdatesTexts } from "./use-updates.ts";
+import { useTexts } from "../texts/locale.ts";
+import { optionalText } from "../texts/optional-text.ts";
+import { useUpdates } from "./use-updates.ts";
 
 /** The section on the page of one Pi. A Pi without an updater has none. */
 export function PiUpdate({ pi }: { readonly pi: NodeDocument }) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   const [updates] = useUpdates();
   const own = updates?.pis.find(({ id }) => id === pi.id);
   if (own === undefined || own.boot === null) return null;
 
   return (
     <section aria-labelledby="updates-title">
-      <h2 id="updates-title">{words.title}</h2>
+      <h2 id="updates-title">{t("title")}</h2>
       <div class="panel updates">
-        <p>{words.states[own.state]}</p>
+        <p>{t(`states.${own.state}`)}</p>
         {own.failure !== null && <Failure failure={own.failure} />}
-        {own.stops !== null && <a href="#/pis">{words.stopped(own.stops.version)}</a>}
-        {own.needs_restart && <p>{words.needsRestart}</p>}
+        {own.stops !== null && <a href="#/pis">{t("stopped", { version: own.stops.version })}</a>}
+        {own.needs_restart && <p>{t("needsRestart")}</p>}
         {(pi.state === "alive" || own.is_restarting) && <Restart pi={own} />}
       </div>
     </section>
@@ -30,17 +32,17 @@ export function PiUpdate({ pi }: { readonly pi: NodeDocument }) {
 
 /** Why an update failed, with the last lines of the log. */
 export function Failure({ failure }: { failure: NonNullable<PiUpdateDocument["failure"]> }) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   const isAdministrator = may(useUser(), "administer");
   // A Pi with a newer version may give a reason that this page does not know.
-  const known = Object.entries(words.reasons).find(([reason]) => reason === failure.reason);
+  const known = optionalText(t, "reasons", failure.reason);
   return (
     <>
-      <p>{known?.[1] ?? words.unknownReason}</p>
-      {!isAdministrator && <p class="note">{words.logAfterSignIn}</p>}
+      <p>{known ?? t("unknownReason")}</p>
+      {!isAdministrator && <p class="note">{t("logAfterSignIn")}</p>}
       {failure.log.length > 0 && (
         <details>
-          <summary class="small">{words.log}</summary>
+          <summary class="small">{t("log")}</summary>
           <pre>{failure.log.join("\n")}</pre>
         </details>
       )}
@@ -50,11 +52,11 @@ export function Failure({ failure }: { failure: NonNullable<PiUpdateDocument["fa
 
 /** Restarts the machine, not only the service. */
 export function Restart({ pi }: { readonly pi: PiUpdateDocument }) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   const order = restartChange(pi);
-  if (pi.is_restarting) return <p role="status">{words.restarting}</p>;
+  if (pi.is_restarting) return <p role="status">{t("restarting")}</p>;
   if (order === undefined) return null;
 
-  const question = words.confirmRestart(pi.name);
-  return <Form button={words.restart} question={question} submit={() => change([order])} />;
+  const question = t("confirmRestart", { name: pi.name });
+  return <Form button={t("restart")} question={question} submit={() => change([order])} />;
 }

@@ -11,9 +11,8 @@ import { piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { change } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
-import { useLocale } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 import { Failure, Restart } from "./pi-update.tsx";
-import { useUpdatesTexts } from "./use-updates.ts";
 
 /** Pis in these states need no explanation, so they share a line. */
 const PLAIN_STATES: readonly PiUpdateState[] = [
@@ -59,28 +58,27 @@ function start(version: string) {
 
 function Available({ updates: { automatic_from: from }, version }: VersionProps) {
   const { format } = useLocale();
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   return (
     <section class="panel updates" aria-labelledby="available-title">
-      <h2 id="available-title">{words.available(version)}</h2>
+      <h2 id="available-title">{t("available", { version })}</h2>
       <p class="muted">
-        {words.updateHelp} {from !== null && words.automaticFrom(format.date(from))}
+        {t("updateHelp")} {from !== null && t("automaticFrom", { date: format.date(from) })}
       </p>
-      <Form button={words.update} submit={() => start(version)} />
+      <Form button={t("update")} submit={() => start(version)} />
     </section>
   );
 }
 
 function Rollout({ updates, version }: VersionProps) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   const { state, pis } = updates;
   // Otherwise only the Pi that failed names this version, and it may lie.
   const isKnown = version === updates.version || version === updates.available;
-  const titles = { idle: words.incomplete, running: words.running, stopped: words.stopped };
   return (
     <section class="panel updates" aria-labelledby="rollout-title">
       <h2 id="rollout-title" class={state === "stopped" ? "state bad" : undefined}>
-        {titles[state](version)}
+        {t(state === "idle" ? "incomplete" : state, { version })}
       </h2>
       {version === updates.version && <Progress updates={updates} />}
       {pis.filter(hasFailed).map((pi) => (
@@ -92,41 +90,37 @@ function Rollout({ updates, version }: VersionProps) {
       {PLAIN_STATES.map((one) => (
         <Names key={one} state={one} pis={pis.filter((pi) => pi.state === one)} />
       ))}
-      {state === "stopped" && <p class="note">{words.resumeHelp}</p>}
-      <p class="note">{words.cancelHelp}</p>
+      {state === "stopped" && <p class="note">{t("resumeHelp")}</p>}
+      <p class="note">{t("cancelHelp")}</p>
       <div class="actions">
         {state === "stopped" && (
-          <Form button={words.resume} submit={() => change(resumeChanges(updates))} />
+          <Form button={t("resume")} submit={() => change(resumeChanges(updates))} />
         )}
         {isKnown && state !== "running" && (
-          <Form button={words.tryAgain} isMinor submit={() => start(version)} />
+          <Form button={t("tryAgain")} isMinor submit={() => start(version)} />
         )}
-        <Form
-          button={words.cancel}
-          isMinor
-          submit={() => change(cancelChanges(updates, version))}
-        />
+        <Form button={t("cancel")} isMinor submit={() => change(cancelChanges(updates, version))} />
       </div>
     </section>
   );
 }
 
 function Progress({ updates: { pis, started_by: startedBy } }: Props) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   const done = pis.filter(({ state }) => state === "current").length;
-  const progress = words.progress(done, pis.length);
+  const progress = t("progress", { done, all: pis.length });
   return (
     <>
       <progress value={done} max={pis.length} aria-label={progress} />
       <p class="muted" role="status">
-        {progress} · {startedBy === null ? words.byItself : words.startedBy(startedBy)}
+        {progress} · {startedBy === null ? t("byItself") : t("startedBy", { name: startedBy })}
       </p>
     </>
   );
 }
 
 function Names({ state, pis }: { state: PiUpdateState; pis: readonly PiUpdateDocument[] }) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   if (pis.length === 0) return null;
 
   const links = pis.slice(0, NAMES_MAX).map(({ id, name }, at) => (
@@ -137,19 +131,19 @@ function Names({ state, pis }: { state: PiUpdateState; pis: readonly PiUpdateDoc
   ));
   return (
     <p>
-      <b>{words.states[state]}:</b> {links}{" "}
-      {pis.length > NAMES_MAX && words.andMore(pis.length - NAMES_MAX)}
+      <b>{t(`states.${state}`)}:</b> {links}{" "}
+      {pis.length > NAMES_MAX && t("andMore", { count: pis.length - NAMES_MAX })}
     </p>
   );
 }
 
 /** A fix of the kernel concerns all Pis at once. The next ones move up as these are done. */
 function Restarts({ pis }: { readonly pis: readonly PiUpdateDocument[] }) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   return (
     <section class="panel updates" aria-labelledby="restarts-title">
-      <h2 id="restarts-title">{words.restartsTitle(pis.length)}</h2>
-      <p class="muted">{words.needsRestart}</p>
+      <h2 id="restarts-title">{t("restartsTitle", { count: pis.length })}</h2>
+      <p class="muted">{t("needsRestart")}</p>
       <ul class="rows">
         {pis.slice(0, NAMES_MAX).map((pi) => (
           <li key={pi.id}>
@@ -158,7 +152,7 @@ function Restarts({ pis }: { readonly pis: readonly PiUpdateDocument[] }) {
           </li>
         ))}
       </ul>
-      {pis.length > NAMES_MAX && <p>{words.andMore(pis.length - NAMES_MAX)}</p>}
+      {pis.length > NAMES_MAX && <p>{t("andMore", { count: pis.length - NAMES_MAX })}</p>}
     </section>
   );
 }

@@ -7,8 +7,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Folded } from "../parts/controls.tsx";
-import { useLocale } from "../texts/locale.ts";
-import { useUpdatesTexts } from "./use-updates.ts";
+import { useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly office: LiveOffice;
@@ -18,21 +17,21 @@ interface Props {
 
 /** How the office gets new versions: by itself, by a tap, or by a line on each Pi. */
 export function UpdateSettings({ office, updates, refresh }: Props) {
-  const words = useUpdatesTexts();
+  const t = useTexts("updates");
   const hasSource = updates?.pis.some(({ state, boot }) => state !== "no-source" && boot !== null);
   const needsLine = !hasSource || updates?.pis.some(({ state }) => state === "no-source");
   const isQuiet = updates?.available === null && updates.state === "idle";
   return (
     <section aria-labelledby="updates-title">
-      <h2 id="updates-title">{words.title}</h2>
+      <h2 id="updates-title">{t("title")}</h2>
       <div class="panel updates">
-        {updates === undefined && <p>{words.unknown}</p>}
-        {updates && !hasSource && <p>{words.noReleases}</p>}
-        {hasSource && isQuiet && <p>{words.noneKnown}</p>}
+        {updates === undefined && <p>{t("unknown")}</p>}
+        {updates && !hasSource && <p>{t("noReleases")}</p>}
+        {hasSource && isQuiet && <p>{t("noneKnown")}</p>}
         {updates && hasSource && <Automatic isOn={updates.automatic} refresh={refresh} />}
         {updates && needsLine && (
-          <Folded title={words.byLine}>
-            <p>{words.byLineHelp}</p>
+          <Folded title={t("byLine")}>
+            <p>{t("byLineHelp")}</p>
             <Allowed to="administer">
               <InstallLine office={office} />
             </Allowed>
@@ -44,8 +43,8 @@ export function UpdateSettings({ office, updates, refresh }: Props) {
 }
 
 function Automatic({ isOn, refresh }: Pick<Props, "refresh"> & { readonly isOn: boolean }) {
-  const { texts } = useLocale();
-  const words = useUpdatesTexts();
+  const tCommon = useTexts("common");
+  const t = useTexts("updates");
   // Shown until the Pi has answered, so that the box does not jump back.
   const [wish, setWish] = useState<boolean>();
   const [error, setError] = useState("");
@@ -57,7 +56,7 @@ function Automatic({ isOn, refresh }: Pick<Props, "refresh"> & { readonly isOn: 
 
     await refresh();
     setWish(undefined);
-    setError(result.ok ? "" : errorText(result, texts));
+    setError(result.ok ? "" : errorText(result, tCommon));
   };
 
   return (
@@ -65,9 +64,9 @@ function Automatic({ isOn, refresh }: Pick<Props, "refresh"> & { readonly isOn: 
       <label class="tick">
         <input type="checkbox" checked={wish ?? isOn} onChange={toggle} />
         <span>
-          {words.automatic}
+          {t("automatic")}
           <br />
-          <span class="note">{words.automaticHelp}</span>
+          <span class="note">{t("automaticHelp")}</span>
         </span>
       </label>
       {error !== "" && <p role="alert">{error}</p>}

@@ -1,8 +1,5 @@
 import type { UpdatesDocument } from "#office/updates/schemas";
 import { usePolled } from "../connection/use-polled.ts";
-import { useLocale } from "../texts/locale.ts";
-import { updatesEnglish } from "../texts/updates-english.ts";
-import { updatesPortuguese } from "../texts/updates-portuguese.ts";
 
 /** A step of an update takes minutes, but somebody may be watching. A guess. */
 const POLL_MS = 3_000;
@@ -11,8 +8,4 @@ const POLL_MS = 3_000;
 export function useUpdates() {
   // The live socket has no logs, because everybody may read it.
   return usePolled<UpdatesDocument | undefined>("/v1/updates", POLL_MS, undefined);
-}
-
-export function useUpdatesTexts() {
-  return useLocale().settings.language === "pt" ? updatesPortuguese : updatesEnglish;
 }

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page, Request } from "playwright-core";
-import { english } from "#dashboard/texts/english";
-import { portuguese } from "#dashboard/texts/portuguese";
+import { LANGUAGE_CODES } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
 import { until } from "../../support/until.ts";
 import { AXE, repository } from "../chromium.ts";
 
 const SCRIPTS = ["measure", "explore"].map((name) => `test/dashboard/layout/${name}.js`);
-const LOADING = JSON.stringify([english.loading, portuguese.loading]);
+const LOADING = JSON.stringify(LANGUAGE_CODES.map((code) => textsIn(code, "common")("loading")));
 /** A changed target is pending for a moment. What the page shows then would depend on timing. */
 const IS_LOADING = `document.querySelector(".old-browser, .pending") !== null ||
   [...document.querySelectorAll("p")].some((one) => ${LOADING}.includes(one.textContent))`;
