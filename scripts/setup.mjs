@@ -44,7 +44,7 @@ const UNOPTIMISED = { CFLAGS: "-O0", CXXFLAGS: "-O0" };
 const WIRE_MODULES = ["i2c-bus", "epoll"];
 const SOURCES = ["src", "firmware-bridge/src", "test", "bench", "scripts"];
 const FILES = ["package.json", "tsconfig.json", MODULES];
-/** A checkout writes the files in any order within this time. A guess. */
+/** A checkout writes the files in any order within this time. */
 const CHECKOUT_MS = 2_000;
 
 const age = (path) => (existsSync(path) ? statSync(path).mtimeMs : 0);

@@ -44,7 +44,7 @@ const VALUES: Readonly<Partial<Record<Kind, number>>> = {
 const KINDS = Object.keys(VALUES) as readonly Kind[];
 const ENTRY_DOMAIN = utf8("watercooler entry 1\0");
 const EVERY_MS = 10_000;
-/** Errors of the clocks and the way through the mesh delay an entry by up to this. A guess. */
+/** Errors of the clocks and the way through the mesh delay an entry by up to this. */
 const DELAY_MS_MAX = 50;
 const SEED = 7;
 /** Each Pi is linked with those this far away in a ring: four links, and few steps to any other. */

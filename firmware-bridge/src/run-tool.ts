@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { SECOND_MS } from "#base/time/time";
 
-/** These tools take some milliseconds, and much longer on a machine that swaps. A guess. */
+/** These tools take some milliseconds, and much longer on a machine that swaps. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;
 /** An entry of `ip neigh` has about 200 bytes, so this is enough for 20,000. */
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;

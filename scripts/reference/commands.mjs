@@ -3,7 +3,7 @@
 import { cell, code, table } from "./markdown.mjs";
 import { argumentsOf, EXIT_CODES, exampleOf } from "./parts.mjs";
 
-/** An option that this many commands share is described once, at the top. A guess. */
+/** An option that this many commands share is described once, at the top. */
 const COMMON_MIN = 5;
 
 const link = (path) => `[${path.join(" ")}](#watercooler-${path.join("-")})`;

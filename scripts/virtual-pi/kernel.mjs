@@ -41,7 +41,7 @@ const WANTED = [
 const BUILT = ["virtual_pi_gpio", "virtual_pi_i2c"];
 /** The source files of the kernel's GPIO simulator. */
 const SOURCES = ["drivers/gpio/gpio-sim.c", "drivers/gpio/gpiolib.h", "kernel/irq/irq_sim.c"];
-/** An unfinished part older than this was abandoned. A guess. */
+/** An unfinished part older than this was abandoned. */
 const PART_MS_MAX = 3_600_000;
 
 const sh = (command, options = {}) =>

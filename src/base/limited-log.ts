@@ -2,9 +2,9 @@ import type { Log, LogLevel } from "./log.ts";
 import { HOUR_MS } from "./time/time.ts";
 import type { Timers } from "./time/timers.ts";
 
-/** The same message about the same thing is written this often at once. A guess. */
+/** The same message about the same thing is written this often at once. */
 const AT_ONCE_COUNT = 5;
-/** Different messages that are counted. All further ones share one limit. A guess. */
+/** Different messages that are counted. All further ones share one limit. */
 const MESSAGES_COUNT_MAX = 256;
 
 interface Repetition {

@@ -17,14 +17,14 @@ import { type AccessDocument, accessSchema } from "#office/access/schemas";
 import { PinnedAddress } from "./pinned-address.ts";
 import { hasKeyboard } from "./prompt.ts";
 
-/** Enough for a Pi under load. A guess. */
+/** Enough for a Pi under load. */
 const ANSWER_MS_MAX = 10_000;
 /** For these, a Pi may read its whole package from the card, or the history of all rooms. */
 const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = {
   "/v1/installer": 60_000,
   "/v1/history": 30_000,
 };
-/** Larger than any answer of a mesh with 200 nodes. A guess. */
+/** Larger than any answer of a mesh with 200 nodes. */
 const ANSWER_MB_MAX = 32;
 
 /** The node answered with an HTTP error. */

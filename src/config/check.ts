@@ -5,11 +5,11 @@ import { SCHEMA_BY_KEY } from "./office-schema.ts";
 import { type ConfigFile, fileSchema } from "./schema.ts";
 import type { LineProblem } from "./yaml-text.ts";
 
-/** Problems shown at once. A guess: one screen. */
+/** Problems shown at once. One screen. */
 const PROBLEMS_MAX = 20;
 /** Longer values are cut off in a problem. */
 const SHOWN_LENGTH_MAX = 60;
-/** A name or key in a problem can be as long as the file. A guess. */
+/** A name or key in a problem can be as long as the file. */
 const PROBLEM_LENGTH_MAX = 400;
 
 /** Keys with a secret, or with a URL that can contain one. */

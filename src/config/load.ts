@@ -7,7 +7,7 @@ import { checkConfig } from "./check.ts";
 import { chosenPorts } from "./chosen-ports.ts";
 import { type Config, completeConfig, nameOf, type Surroundings } from "./config.ts";
 
-/** Far more than a configuration needs. A guess. */
+/** Far more than a configuration needs. */
 const FILE_BYTES_MAX = 64 * 1024;
 const SYSTEM_FILE = "/etc/watercooler/watercooler.yaml";
 

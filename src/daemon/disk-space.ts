@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { type Fault, fault } from "#base/problems/fault";
 
-/** Below both limits, the next update or log can fill the card. Guesses. */
+/** Below both limits, the next update or log can fill the card. */
 const FREE_MB_MIN = 500;
 const FREE_SHARE_MIN = 0.05;
 

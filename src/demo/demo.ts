@@ -27,10 +27,10 @@ import { Switchboard } from "./switchboard.ts";
 /** Further nodes are in "desk-6", "desk-7" and so on. */
 const ROOMS = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
 const MESH_PORT = 17_946;
-/** How many ports to try. A guess. */
+/** How many ports to try. */
 const PORTS_TRIED_MAX = 200;
 const PORT_MAX = 65_535;
-/** How long the nodes may take to find each other, and how often to look. Guesses. */
+/** How long the nodes may take to find each other, and how often to look. */
 const MEET_MS_MAX = 120 * SECOND_MS;
 const MEET_POLL_MS = 100;
 

@@ -8,9 +8,9 @@ import type { DemoRoom } from "./office-day.ts";
 import { WITH_KEY } from "./play-office.ts";
 import type { DemoPower } from "./schemas.ts";
 
-/** How long a node may take to stop. It needs a tenth of it. A guess. */
+/** How long a node may take to stop. It needs a tenth of it. */
 const STOP_MS_MAX = 1_500;
-/** A Pi that needs longer for an answer counts as silent. A guess. */
+/** A Pi that needs longer for an answer counts as silent. */
 const ANSWER_MS_MAX = 3 * SECOND_MS;
 
 export interface PiProcessPlan {

@@ -23,7 +23,7 @@ import { machineChecks } from "./machine.ts";
 import { SupplyWatch } from "./power.ts";
 import * as schemas from "./schemas.ts";
 
-/** The first checks wait until the start is over. A guess. */
+/** The first checks wait until the start is over. */
 const FIRST_MS = 15 * SECOND_MS;
 /** While a check fails, they run more often, so that the failure ends soon after its cause. */
 const FAILING_MS = MINUTE_MS;

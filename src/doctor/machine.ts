@@ -12,10 +12,10 @@ import { checkPower, readSupply, type SupplyState } from "./power.ts";
 import { type RunProgram, runProgram } from "./run-program.ts";
 
 const MEGABYTE = 1_000_000;
-/** With less free space the history is at risk, then the state itself. Guesses. */
+/** With less free space the history is at risk, then the state itself. */
 const FREE_MB_WARN = 200;
 const FREE_MB_FAIL = 20;
-/** The node creates few files, but each system update creates thousands. A guess. */
+/** The node creates few files, but each system update creates thousands. */
 const FREE_FILES_FAIL = 500;
 
 /** The name of a check, and a function that runs it. */

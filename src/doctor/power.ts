@@ -15,7 +15,7 @@ export type SupplyState = "good" | "dipped" | "low" | "unknown";
 const HWMON = "/sys/class/hwmon";
 /** The kernel's alarm covers only the last two seconds (raspberrypi-hwmon.c). */
 const SAMPLE_MS = 2 * SECOND_MS;
-/** A few dips can come from a USB device that is plugged in. A guess. */
+/** A few dips can come from a USB device that is plugged in. */
 const DIPS_LOW = 5;
 /** A supply counts as low until it has been good for an hour, so that its alert stays one. */
 const SAMPLES_TO_RECOVER = HOUR_MS / SAMPLE_MS;

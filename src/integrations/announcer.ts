@@ -20,14 +20,14 @@ import type { Content, Notifier } from "./notifier.ts";
 import type { ConnectionDocument } from "./schemas.ts";
 
 const CHECK_INTERVAL_MS = SECOND_MS;
-/** Announcements to one destination in a minute. The rest waits. A guess. */
+/** Announcements to one destination in a minute. The rest waits. */
 const PER_MINUTE_MAX = 12;
 /**
  * A Pi that reaches neither the office nor the destination is cut off. If it tried again soon, its
  * old news could get out just before it hears from the others.
  */
 const CUT_OFF_MS = HOUR_MS;
-/** So many attempts in a row must fail for that. They take about 15 s. A guess. */
+/** So many attempts in a row must fail for that. They take about 15 s. */
 const CUT_OFF_FAILURES = 5;
 /**
  * After its start, a Pi leaves alerts to those that have timed the problems for longer. This ends

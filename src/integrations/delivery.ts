@@ -19,15 +19,15 @@ export type Failure = Exclude<Delivery, { readonly outcome: "delivered" }>;
 
 export const DELIVERED: Delivery = { outcome: "delivered" };
 
-/** Pauses between attempts double up to a limit: a failure outlives its cause by that. Guesses. */
+/** Pauses between attempts double up to a limit: a failure outlives its cause by that. */
 const PAUSE_MS_MIN = SECOND_MS;
 const PAUSE_MS_MAX = MINUTE_MS;
 const DOUBLINGS_MAX = 20;
-/** A refused message is tried again after this, in case somebody fixed the problem. A guess. */
+/** A refused message is tried again after this, in case somebody fixed the problem. */
 export const REFUSED_MS = 10 * MINUTE_MS;
-/** After this long without success, another node takes over. A guess. */
+/** After this long without success, another node takes over. */
 const FAILING_MS = MINUTE_MS;
-/** The longest pause that another system can ask for. A guess. */
+/** The longest pause that another system can ask for. */
 const AFTER_MS_MAX = 60 * MINUTE_MS;
 
 /** The pause after a number of failures in a row. `jitter` in [0, 1) spreads the nodes. */

@@ -10,7 +10,7 @@ import { fitting, type NewsSource } from "./announcements.ts";
 import type { IntegrationContext } from "./context.ts";
 import { harmless, type Notifier } from "./notifier.ts";
 
-/** Advice is forgotten if its rule, or the readings of its room, are gone for so long. A guess. */
+/** Advice is forgotten if its rule, or the readings of its room, are gone for so long. */
 const UNKNOWN_MS = 12 * HOUR_MS;
 /** The report is due so long after the start of Monday. */
 const REPORT_MS = 8 * HOUR_MS;

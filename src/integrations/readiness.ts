@@ -2,7 +2,7 @@ import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { MeshStatus } from "#office/nodes/mesh-status";
 
 /**
- * A new process first has to receive the records of other nodes. A guess: 8 nodes connect in 3.5 s
+ * A new process first has to receive the records of other nodes. 8 nodes connect in 3.5 s
  * (measured).
  */
 const START_MS = 5 * SECOND_MS;

@@ -5,7 +5,6 @@ import { ownTable } from "#mesh/tables/own-table";
 // Pis share these tables, so that only one of them does each task. Ids are hashes, so the rows
 // contain no question or address.
 
-/** A guess. */
 const SYSTEMS_MAX = 64;
 const ID_LENGTH_MAX = 64;
 const idKey = textKey((id) => /^[0-9a-f]{8,64}$/.test(id));

@@ -26,16 +26,16 @@ import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
 import { REMOVED, type ToWrite, type WriteFailure } from "./tables/table.ts";
 import type { TableSet } from "./tables/table-set.ts";
 
-/** The changes that come with a removal, also the offsets for a successor. A guess. */
+/** The changes that come with a removal, also the offsets for a successor. */
 const PARTING_ENTRIES_MAX = 64;
-/** Time for a removed node to receive the reason before its link closes. A guess. */
+/** Time for a removed node to receive the reason before its link closes. */
 const REMOVAL_NOTICE_MS = SECOND_MS;
 /**
  * A configured address that answered is left alone for this long: the overlay knows its node now.
- * Later, another node may have the address. A guess.
+ * Later, another node may have the address.
  */
 const ANSWERED_MS = 10 * MINUTE_MS;
-/** Open links. A node needs five, and some more for a few seconds. Each costs memory. A guess. */
+/** Open links. A node needs five, and some more for a few seconds. Each costs memory. */
 export const LINKS_MAX = 64;
 
 export interface MeshDriverParts {

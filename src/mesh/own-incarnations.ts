@@ -11,11 +11,11 @@ import {
 import type { Replica } from "./protocol/replica/replica.ts";
 import type { EntryWriter } from "./protocol/replica/writer.ts";
 
-/** Entries of a former incarnation are merged once none arrived for this long. A guess. */
+/** Entries of a former incarnation are merged once none arrived for this long. */
 const MERGE_AFTER_MS = 300;
-/** They are merged after this time at the latest, even if more still arrive. A guess. */
+/** They are merged after this time at the latest, even if more still arrive. */
 const MERGE_MS_MAX = 3 * SECOND_MS;
-/** How long a clone stays in the mesh until the other one has merged its entries. A guess. */
+/** How long a clone stays in the mesh until the other one has merged its entries. */
 const YIELD_MS_MAX = 8 * SECOND_MS;
 
 export interface OwnIncarnationsParts {

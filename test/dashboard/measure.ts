@@ -4,7 +4,7 @@ import { setTimeout as after } from "node:timers/promises";
 
 /** Measurements were still correct with a load of 3.5 per core. */
 const LOAD_MAX = 4 * availableParallelism();
-/** How long to wait for a lower load, which is an average over a minute. A guess. */
+/** How long to wait for a lower load, which is an average over a minute. */
 const CALM_WAIT_MS_MAX = 300_000;
 /** The kernel updates the load every 5 s. */
 const LOOK_MS = 5_000;

@@ -5,13 +5,13 @@ import { card, launch, skip, WHOLE_CHROMIUM, waitForText } from "./chromium.ts";
 import { quantile, SLOWDOWN, serveLarge, type Tab, tab } from "./large-office.ts";
 import { busyWith, measure } from "./measure.ts";
 
-/** People notice a longer frame. It takes the time of three frames at 60 Hz. A guess. */
+/** People notice a longer frame. It takes the time of three frames at 60 Hz. */
 const SLOW_FRAME_MS = 50;
-/** How many more slow frames than on an empty page are acceptable, as a share. A guess. */
+/** How many more slow frames than on an empty page are acceptable, as a share. */
 const SLOW_SHARE_MAX = 0.05;
-/** If a card is filled later than this, people see it empty. A guess. */
+/** If a card is filled later than this, people see it empty. */
 const LATE_MS_MAX = 200;
-/** A quick turn of the wheel. A guess. */
+/** A quick turn of the wheel. */
 const SPEED_PX_S = 2_400;
 const DISTANCE_PX = 9_600;
 /** The first round also loads the history of each room. */

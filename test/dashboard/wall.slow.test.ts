@@ -13,7 +13,7 @@ import { staticDir } from "./six-rooms.ts";
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-/** Garbage that is not collected yet, and compiled code. A guess. */
+/** Garbage that is not collected yet, and compiled code. */
 const GROWTH_BYTES_MAX = 2e6;
 const LINE_STEP_MS = 20 * MINUTE_MS;
 const FIRST_SKIP_MS = 2_000;

@@ -1,7 +1,7 @@
 import type { SimPlan } from "./random-plan.ts";
 import { type RunResult, runPlan } from "./run-plan.ts";
 
-/** Histories to try. They take some seconds to a minute. A guess. */
+/** Histories to try. They take some seconds to a minute. */
 const TRIES_MAX = 80;
 
 /** The same plan with only the faults at these positions, for `--only`. */

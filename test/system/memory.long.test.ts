@@ -8,9 +8,9 @@ import { until } from "../support/until.ts";
 
 /** The budget of a small office, in docs/internals/performance.md. */
 const MEMORY_MIB_MAX = 125;
-/** The nodes are idle when none has grown for this long. A guess. */
+/** The nodes are idle when none has grown for this long. */
 const QUIET_MS = 20_000;
-/** Growth that can be garbage between two collections. A guess. */
+/** Growth that can be garbage between two collections. */
 const GROWTH_SHARE_MAX = 0.02;
 
 test("an idle node stays within its budget of memory", async (context) => {

@@ -18,7 +18,7 @@ const PROPERTIES = "org.freedesktop.DBus.Properties";
 const OWN_PATH = "/watercooler";
 /** BlueZ offers 16 for a monitor, but counts their size in one byte, and crashes with 8. */
 const PATTERNS_MAX = 7;
-/** Limits for a flood of forged addresses. Guesses. */
+/** Limits for a flood of forged addresses. */
 const SENDERS_MAX = 512;
 const QUESTIONS_MAX = 32;
 const SHORT_UUID = /^0000([0-9a-f]{4})-0000-1000-8000-00805f9b34fb$/;

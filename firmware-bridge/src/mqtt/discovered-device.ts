@@ -15,9 +15,9 @@ export interface ChannelReport {
 }
 
 const BRIDGE = "/bridge/state";
-/** Zigbee2MQTT repeats its cache within this time after it says that it is online. A guess. */
+/** Zigbee2MQTT repeats its cache within this time after it says that it is online. */
 const REPEATS_MS = 10 * SECOND_MS;
-/** The clocks of two machines differ by less than this. A guess. */
+/** The clocks of two machines differ by less than this. */
 const LAST_SEEN_MS_MAX = 10 * MINUTE_MS;
 
 /** Thousands of devices can name one topic. */

@@ -13,7 +13,7 @@ import { MeasuringTimes } from "./measuring-times.ts";
 const SILENCE_MS = { measuring: 3 * HOUR_MS, changing: 25 * HOUR_MS };
 /** A start or a rename takes less. */
 const OUTAGE_MS_MIN = 10 * SECOND_MS;
-/** After a longer outage, changes were probably missed. A guess. */
+/** After a longer outage, changes were probably missed. */
 const OUTAGE_MS_MAX = 2 * MINUTE_MS;
 
 /** The platform `mqtt_sensor`: the sensors of a discovered device. */

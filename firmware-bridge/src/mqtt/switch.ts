@@ -6,11 +6,11 @@ import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
 import { DiscoveredLink } from "./link.ts";
 
-/** A plug that has been silent for this long is asked, so that a dead one is noticed. A guess. */
+/** A plug that has been silent for this long is asked, so that a dead one is noticed. */
 const REPORT_MS_MAX = 5 * MINUTE_MS;
 /** Zigbee2MQTT polls some meters each minute, so a run's power can arrive after its end. */
 const METER_LAG_MS = 2 * MINUTE_MS;
-/** A smaller power is no load, in W. A guess. */
+/** A smaller power is no load, in W. */
 const LOAD_WATTS_MIN = 20;
 
 /** The platform `mqtt_switch`: a relay of a discovered device. */

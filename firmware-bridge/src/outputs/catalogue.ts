@@ -95,7 +95,7 @@ export type CompletedOutput<T> = Omit<T, BoundKey> &
   };
 export type CommonOutput = CompletedOutput<OutputOf<typeof outputSettings>>;
 
-/** Guesses. A compressor needs some minutes until the pressures are equal. */
+/** A compressor needs some minutes until the pressures are equal. */
 const DEFAULT_BOUNDS: Readonly<Record<OutputKind, readonly [longestRunMs: Millis, Millis]>> = {
   heating: [4 * HOUR_MS, MINUTE_MS],
   cooling: [4 * HOUR_MS, 5 * MINUTE_MS],

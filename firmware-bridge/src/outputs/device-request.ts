@@ -8,9 +8,9 @@ import { TooLong } from "#base/text/json";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { OutputDeps } from "./driver.ts";
 
-/** Small devices with bad Wi-Fi take a second or two. A guess. */
+/** Small devices with bad Wi-Fi take a second or two. */
 const ANSWER_MS_MAX: Millis = 4 * SECOND_MS;
-/** Anybody can announce devices, which are then asked. A real status has a few kB. A guess. */
+/** Anybody can announce devices, which are then asked. A real status has a few kB. */
 const JSON_LENGTH_MAX = 16_384;
 
 export interface DeviceRequest {

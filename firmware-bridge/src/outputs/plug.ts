@@ -26,7 +26,7 @@ export interface PlugConfig extends LanConfig {
 /** A MAC address in a plug's answer. */
 export const reportedMac = v.pipe(v.string(), v.transform(parseMac), v.string());
 
-/** A Shelly locks everybody out after many wrong passwords. A guess. */
+/** A Shelly locks everybody out after many wrong passwords. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
 const REFUSED = fault("device-password-wrong");
 

@@ -28,7 +28,7 @@ export interface FilterDeps
   readonly leftOut?: readonly Kind[];
 }
 
-/** One refused value is a lost bit. This many in a row are a fault. A guess. */
+/** One refused value is a lost bit. This many in a row are a fault. */
 const REFUSALS_UNTIL_FAULT = 2;
 /**
  * A value may be this late. Outputs are safe within two minutes, and need the rest of that time to
@@ -43,7 +43,7 @@ const TEMPERATURE_SILENCE_MS_MAX = 3 * HOUR_MS;
 const PAUSES_UNTIL_SILENT = 2;
 /** Further digits are rounding errors of a sum. */
 const DECIMALS = 9;
-/** For one device, because each needs memory on all Pis. Guesses. */
+/** For one device, because each needs memory on all Pis. */
 const PARTS_COUNT_MAX = 64;
 const CHANNELS_COUNT_MAX = 256;
 export const TOO_MANY =

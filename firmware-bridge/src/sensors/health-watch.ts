@@ -3,9 +3,9 @@ import type { Millis } from "#base/time/time";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import type { SensorDeps, SensorHealth } from "./sensor.ts";
 
-/** For a sensor that has not given anything yet: long enough for some tries. A guess. */
+/** For a sensor that has not given anything yet: long enough for some tries. */
 const FIRST_PATIENCE_MS = SECOND_MS;
-/** A sensor that fails for a moment this many times in an hour is unreliable. A guess. */
+/** A sensor that fails for a moment this many times in an hour is unreliable. */
 const UNRELIABLE_COUNT = 5;
 
 /**

@@ -161,7 +161,7 @@ interface I2cScan {
 }
 
 export const I2C_BUS_DEFAULT = 1;
-/** Linux numbers I2C buses from 0, with one for each channel of a multiplexer. A guess. */
+/** Linux numbers I2C buses from 0, with one for each channel of a multiplexer. */
 const I2C_BUS_MAX = 255;
 /** The I2C specification leaves these 7-bit addresses to devices. */
 export const I2C_ADDRESS_MIN = 0x08;

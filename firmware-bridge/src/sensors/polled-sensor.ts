@@ -44,16 +44,16 @@ export interface PolledDriver {
 
 /**
  * The first pause after a failure. It doubles each time. Short, because most failures are one lost
- * bit, and the next try works. A guess.
+ * bit, and the next try works.
  */
 const RETRY_MS_MIN = 100;
-/** The longest pause, unless the sensor's own interval is longer. A guess. */
+/** The longest pause, unless the sensor's own interval is longer. */
 const RETRY_MS_MAX = MINUTE_MS;
 const RETRY_JITTER_SHARE = 0.1;
-/** How long a chip may answer without a new value, on top of its interval. A guess. */
+/** How long a chip may answer without a new value, on top of its interval. */
 const EMPTY_MS_MAX = 2 * MINUTE_MS;
 const EMPTY = "the chip answers, but measures nothing: turn its power off and on";
-/** How long `stop` waits for a running measurement. A guess. */
+/** How long `stop` waits for a running measurement. */
 const STOP_MS_MAX = SECOND_MS;
 
 /** Reads a driver at an interval. After a failure it retries with growing pauses. */

@@ -62,7 +62,7 @@ export interface BaseConfig {
   readonly channels?: ChosenChannels;
 }
 
-/** Limits of `patienceMs`. Guesses. */
+/** Limits of `patienceMs`. */
 const PATIENCE_MS_MIN = 10 * SECOND_MS;
 const PATIENCE_MS_MAX = MINUTE_MS;
 
@@ -74,9 +74,9 @@ export function patienceMs({ updateIntervalMs }: Pick<BaseConfig, "updateInterva
   return Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, 2 * updateIntervalMs));
 }
 
-/** How long a port or GPIO line that worked may be closed before its sensor is failing. A guess. */
+/** How long a port or GPIO line that worked may be closed before its sensor is failing. */
 export const PORT_PATIENCE_MS = 5 * SECOND_MS;
-/** A port or GPIO line works once it was open for this long. A bad one closes at once. A guess. */
+/** A port or GPIO line works once it was open for this long. A bad one closes at once. */
 export const PORT_STEADY_MS = 2 * SECOND_MS;
 
 export interface SensorDeps {

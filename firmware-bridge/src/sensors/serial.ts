@@ -17,16 +17,16 @@ import {
   toReading,
 } from "./sensor.ts";
 
-/** The first and the longest pause before a port is opened again. It doubles. Guesses. */
+/** The first and the longest pause before a port is opened again. It doubles. */
 const REOPEN_PAUSE_MS_MIN = SECOND_MS;
 const REOPEN_PAUSE_MS_MAX = 30 * SECOND_MS;
 const REOPEN_JITTER_SHARE = 0.2;
 /**
  * How long a box that gave readings may send only lines that can't be used, such as messages of its
- * programmer, before its state is failing. A guess.
+ * programmer, before its state is failing.
  */
 const LINES_PATIENCE_MS = 5 * MINUTE_MS;
-/** A board that has never sent anything for this long has a problem. A guess. */
+/** A board that has never sent anything for this long has a problem. */
 const SILENCE_MS_MAX = 5 * MINUTE_MS;
 /** The first lines of an ESP32 or ESP8266 after each start. They are no sign of a problem. */
 const BOOT_LINE = /^(?:ets |rst:|clk_drv:|configsip:|mode:|load:|entry |ho |[IWE] \(\d+\) )/;

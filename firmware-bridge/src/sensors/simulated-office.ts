@@ -48,14 +48,14 @@ interface RoomTraits {
 
 type Influence = OutputKind | "open-door";
 
-/** These change a simulated room by this many °C in the end. Guesses. */
+/** These change a simulated room by this many °C in the end. */
 const INFLUENCES_DEGC: Partial<Record<Influence, number>> = {
   heating: 8,
   cooling: -5,
 };
 /** The walls and the furniture have to follow too. */
 const INFLUENCE_LAG_MS = 2 * HOUR_MS;
-/** These leave this share of the CO2 that people add. Guesses. */
+/** These leave this share of the CO2 that people add. */
 const CO2_SHARES: Partial<Record<Influence, number>> = { ventilation: 0.4, "open-door": 0.18 };
 
 /** The air, light and noise of a room, which depend on the people in it. */

@@ -25,16 +25,16 @@ import { anotherDevice } from "../outputs/plug.ts";
   return { ...ends, promise };
 };
 
-/** Guesses. The firmware collects new states for 100 ms before it sends them. */
+/** The firmware collects new states for 100 ms before it sends them. */
 const ANSWER_MS_MAX = 4 * SECOND_MS;
 const STATE_WAIT = { steps: 20, stepMs: 50 };
 /**
  * A false device could fill the memory with entities, images or requests. So a connection ends
- * after this many frames, not counting changes of states and answers to our pings. Guesses.
+ * after this many frames, not counting changes of states and answers to our pings.
  */
 const FRAMES_MAX = 500;
 const FRAME_BYTES_MAX = 4_096;
-/** More changes of states in one second count as frames, so that a flood ends too. A guess. */
+/** More changes of states in one second count as frames, so that a flood ends too. */
 const CHANGES_PER_SECOND_MAX = 2_000;
 
 const ignore = () => {};

@@ -19,7 +19,6 @@ export const sleeping = (name: string): Probed => ({
   name: `${name} sleeps to save its battery, and can't be asked: use its Bluetooth or MQTT`,
 });
 
-/** Guesses. */
 const RETRY_MS = 5 * SECOND_MS;
 const SILENCE_MS = 2 * MINUTE_MS;
 

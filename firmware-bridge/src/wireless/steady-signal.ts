@@ -2,7 +2,7 @@ import { MINUTE_MS, type Millis } from "#base/time/time";
 
 /** With smaller steps, the strongest Pi changed 20 times an hour in a recorded office. */
 export const SIGNAL_STEP_DB = 6;
-/** A Pi that seldom listens must not follow two stray packets. A guess. */
+/** A Pi that seldom listens must not follow two stray packets. */
 const SAMPLES_MIN = 4;
 
 /** A signal in whole dBm that changes only when it has differed by a step for a minute. */

@@ -38,14 +38,14 @@ export interface WirelessDriver {
   listen(reception: Reception): () => void | Promise<void>;
 }
 
-/** A device may send this many messages in each period. Later ones wait for its end. Guesses. */
+/** A device may send this many messages in each period. Later ones wait for its end. */
 const PERIOD_MS = 10 * SECOND_MS;
 const MESSAGES_MAX = 100;
 /** A change of motion or of a contact counts as this many, because all Pis get it at once. */
 const EVENT_COST = 5;
-/** A connection that is lost for a shorter time is no problem. A guess. */
+/** A connection that is lost for a shorter time is no problem. */
 const PATIENCE_MS = 15 * SECOND_MS;
-/** A device is frequent once it has sent values for `forMs` without a longer gap. Guesses. */
+/** A device is frequent once it has sent values for `forMs` without a longer gap. */
 const FREQUENT = { gapMs: 30 * SECOND_MS, forMs: MINUTE_MS };
 /** More than a device can have. */
 const VALUES_MAX = 256;

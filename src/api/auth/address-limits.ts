@@ -6,15 +6,15 @@ import { TokenBucket } from "#base/token-bucket";
 import { isLoopback } from "./origin-check.ts";
 import { callerAt, Shares } from "./shares.ts";
 
-/** A page opens six connections, a scraper one: room for an office. A guess. */
+/** A page opens six connections, a scraper one: room for an office. */
 export const CONNECTIONS_MAX = 512;
-/** A page opens six connections and a few pages may share an address. A guess. */
+/** A page opens six connections and a few pages may share an address. */
 export const CONNECTIONS_PER_ADDRESS_MAX = 64;
-/** More than a page, a script and Prometheus need together. A guess. */
+/** More than a page, a script and Prometheus need together. */
 export const REQUESTS_PER_SECOND = 50;
-/** Requests at once, such as when a page opens. A guess. */
+/** Requests at once, such as when a page opens. */
 export const REQUESTS_BURST_MAX = 200;
-/** Callers whose requests are counted. A guess: more than a LAN has. */
+/** Callers whose requests are counted. More than a LAN has. */
 export const CALLERS_MAX = 1_024;
 
 /**

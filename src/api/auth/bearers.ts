@@ -9,7 +9,7 @@ import type { ApiOptions } from "../options.ts";
 
 /** Browsers can't add headers to a WebSocket, so its bearer is a subprotocol with this prefix. */
 const BEARER_PROTOCOL = "bearer.";
-/** How long a challenge is good. A guess: a slow phone on a busy Wi-Fi. */
+/** How long a challenge is good. A slow phone on a busy Wi-Fi. */
 const CHALLENGE_MS: Millis = MINUTE_MS;
 /** Signed requests of one key in that time. Twice what one address may send. */
 const USED_MAX = 6_000;

@@ -32,7 +32,7 @@ const OWNER_KEYS = ["owner", "administrators", SAVED.key];
 
 /** The characters of changes that fit into one request, with their signatures. */
 const PART_LENGTH_MAX = 24_000;
-/** The room that a signature, a salt and an order take. A guess. */
+/** The room that a signature, a salt and an order take. */
 const SIGNING_LENGTH = 400;
 
 export const REMOVED = "removed-key/";

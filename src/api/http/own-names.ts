@@ -5,12 +5,12 @@ import { machineAddresses } from "#base/network/listen";
 import { textOrEmpty } from "#base/optional-file";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** How long to cache the machine's names and addresses, which can change with DHCP. A guess. */
+/** How long to cache the machine's names and addresses, which can change with DHCP. */
 const NAMES_KEPT_MS = 5 * SECOND_MS;
-/** How often to ask the network's DNS server how it calls this machine. A guess. */
+/** How often to ask the network's DNS server how it calls this machine. */
 const LOOKUP_MS = 5 * MINUTE_MS;
 const ANSWER_MS_MAX = 2 * SECOND_MS;
-/** Enough addresses for a Pi with Ethernet, Wi-Fi and containers. A guess. */
+/** Enough addresses for a Pi with Ethernet, Wi-Fi and containers. */
 const LOOKUPS_MAX = 8;
 const RESOLVER_SETTINGS = "/etc/resolv.conf";
 

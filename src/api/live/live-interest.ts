@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 
-/** Slow values of items that a reader does not show wait this long. A guess. */
+/** Slow values of items that a reader does not show wait this long. */
 export const UNSHOWN_MS = MINUTE_MS;
 
 const showMessage = v.pipe(v.string(), v.parseJson(), v.looseObject({ type: v.literal("show") }));

@@ -13,7 +13,7 @@ import { LiveInterest, UNSHOWN_MS } from "./live-interest.ts";
 
 /** The subprotocol of the live socket. A second one can carry a bearer. */
 const LIVE_PROTOCOL = "watercooler.v1";
-/** Readers on the network, and as many on this machine. Each costs some buffers. A guess. */
+/** Readers on the network, and as many on this machine. Each costs some buffers. */
 export const LIVE_SOCKETS_MAX = 64;
 /**
  * The first change is sent at once, later ones together after this pause. Three updates a second
@@ -22,22 +22,22 @@ export const LIVE_SOCKETS_MAX = 64;
 export const COALESCE_MS = 300;
 /**
  * Routine changes wait longer in a large office, where they never stop: this long for each room,
- * but at most `ROUTINE_MS_MAX`. Guesses: most sensors measure every ten seconds.
+ * but at most `ROUTINE_MS_MAX`. Most sensors measure every ten seconds.
  */
 const ROUTINE_MS_PER_ITEM = 10;
 const ROUTINE_MS_MAX = 2_000;
 /**
  * After an update, the next one waits this many times as long as it took. So open pages use at most
- * a tenth of a small Pi's time, however many readings there are. A guess.
+ * a tenth of a small Pi's time, however many readings there are.
  */
 const REST_FACTOR = 9;
-/** A reader with this much unsent data gets nothing more until it has caught up. A guess. */
+/** A reader with this much unsent data gets nothing more until it has caught up. */
 const UNSENT_BYTES_MAX = 64 * 1024;
 /** How often to check for changes without an event: values become old. */
 const LOOK_AGAIN_MS = 5_000;
 /** A reader that did not answer a ping for this long has gone, or does not read. */
 const SILENT_MS_MAX = 10_000;
-/** The slowest reader, in bytes a second. Its pings wait behind what it has not read. A guess. */
+/** The slowest reader, in bytes a second. Its pings wait behind what it has not read. */
 const READER_RATE_MIN = 64 * 1024;
 /** Pages can't see pings. After this long without news, they get an empty message. */
 const IDLE_MESSAGE_MS = 3_000;

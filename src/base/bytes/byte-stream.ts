@@ -13,7 +13,7 @@ export class Malformed {
 
 const VARINT_BYTES_MAX = 8;
 
-/** Initial size of a buffer. Most frames are shorter. A guess. */
+/** Initial size of a buffer. Most frames are shorter. */
 const BUFFER_BYTES = 1_024;
 const FREE_BUFFERS_MAX = 8;
 

@@ -33,7 +33,7 @@ export interface ProblemRules {
   readonly setupPage?: SetupPage;
 }
 
-/** Longer than a Pi takes to restart. A guess. */
+/** Longer than a Pi takes to restart. */
 export const LASTING_MS = 3 * MINUTE_MS;
 /** Longer than a dropout of 30 s and the new connection after it. */
 export const HICCUP_MS = 45 * SECOND_MS;

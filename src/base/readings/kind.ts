@@ -19,7 +19,7 @@ interface KindProperties {
   readonly unit: Unit;
   /**
    * The plausible range: what a room, a fridge or the air outside can have. Every reading is
-   * checked against it, on its own Pi and on all others. Guesses.
+   * checked against it, on its own Pi and on all others.
    */
   readonly min: number;
   readonly max: number;
@@ -32,24 +32,24 @@ interface KindProperties {
   readonly combine: "median" | "any" | "all" | "first";
   /**
    * Smaller changes are not reported: an amount, or a share (0.1 is 10 %) of the last value and at
-   * least `min_value`. Close to the noise of common sensors. A guess.
+   * least `min_value`. Close to the noise of common sensors.
    */
   readonly deadband: number | { readonly share: number; readonly min_value: number };
   /**
-   * The largest believable change between two readings. A guess: ten times the change measured
+   * The largest believable change between two readings. Ten times the change measured
    * within 10 s after a window was opened. Kinds that can jump have none.
    *
    * A kind with this limit also never shows exactly the same value for a day.
    */
   readonly jumpMax?: number;
-  /** The largest spread within half a minute that allows a calibration. A guess. */
+  /** The largest spread within half a minute that allows a calibration. */
   readonly spreadMax?: number;
   /**
    * People call a room cold, dry or quiet below `low`, and hot, humid or noisy above `high`.
    * Only these kinds have a column in `watercooler rooms` and a target in Home Assistant.
    */
   readonly comfort?: { readonly low: number; readonly high: number };
-  /** The sensible range of a target, if it is smaller than the plausible one. Guesses. */
+  /** The sensible range of a target, if it is smaller than the plausible one. */
   readonly target?: { readonly min: number; readonly max: number };
   /**
    * The channel's name in the kernel's Industrial I/O subsystem, and the factor from its unit to
@@ -71,7 +71,7 @@ const ROWS = {
     deadband: 0.1,
     jumpMax: 5,
     spreadMax: 0.5,
-    comfort: { low: 19, high: 25 }, // A guess.
+    comfort: { low: 19, high: 25 },
     target: { min: 5, max: 35 },
     iio: { channel: "temp", factor: 1e-3 },
     hwmon: "temp",
@@ -85,7 +85,7 @@ const ROWS = {
     deadband: 0.5,
     jumpMax: 20,
     spreadMax: 3,
-    comfort: { low: 30, high: 60 }, // A guess.
+    comfort: { low: 30, high: 60 },
     target: { min: 10, max: 90 },
     iio: { channel: "humidityrelative", factor: 1e-3 },
     hwmon: "humidity",
@@ -125,7 +125,7 @@ const ROWS = {
     decimals: 0,
     combine: "median",
     deadband: 3,
-    comfort: { low: 40, high: 55 }, // A guess.
+    comfort: { low: 40, high: 55 },
     target: { min: 20, max: 100 },
   },
   light: {

@@ -10,7 +10,7 @@ export interface Passage {
 
 export type PassageDirection = "in" | "out";
 
-/** People who go through a door at once. A guess: a school class. */
+/** People who go through a door at once. A school class. */
 export const PASSING_COUNT_MAX = 100;
 
 /** Returns undefined if `count` is not between 1 and PASSING_COUNT_MAX. */

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { type Millis, SECOND_MS } from "../time/time.ts";
 
-/** A program that writes into a pipe may pause for this long. A guess. */
+/** A program that writes into a pipe may pause for this long. */
 const SILENCE_MS_MAX = 3 * SECOND_MS;
 const PAUSE_MS: Millis = 10;
 const CHUNK_BYTES = 64 * 1024;

@@ -12,7 +12,7 @@ import { typed } from "./mistake.ts";
 
 const NAME_ALLOWED = "lower-case letters, digits, dots, dashes and underscores, at most 63";
 const QUOTES = " (in quotes, so that YAML reads it as text)";
-/** Paths, URLs and the like. A guess. */
+/** Paths, URLs and the like. */
 const TEXT_LENGTH_MAX = 4_096;
 const LIST_COUNT_MAX = 256;
 /** Node's timers hold 31 bits of milliseconds, a little over 24 days. */

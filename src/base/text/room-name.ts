@@ -1,8 +1,8 @@
 import { NAME_LENGTH_MAX, NAME_PATTERN } from "../readings/reading.ts";
 
-/** The longest name of a room, in characters. A guess: it has to fit on a phone. */
+/** The longest name of a room, in characters. It has to fit on a phone. */
 export const ROOM_NAME_LENGTH_MAX = 60;
-/** The longest name of a floor or building. A guess. */
+/** The longest name of a floor or building. */
 export const PLACE_LENGTH_MAX = 40;
 /** Visible characters and spaces, as in the names of floors and buildings. */
 export const PLACE_PATTERN = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]*$/u;

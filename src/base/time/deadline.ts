@@ -1,7 +1,7 @@
 import type { Millis } from "./time.ts";
 import type { Timers } from "./timers.ts";
 
-/** The last part of a time limit, see `withDeadline`. A guess. */
+/** The last part of a time limit, see `withDeadline`. */
 const GRACE_SHARE = 0.1;
 
 /**

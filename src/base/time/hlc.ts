@@ -11,7 +11,7 @@ export interface Stamp {
 
 const NO_STAMP: Stamp = { wallMs: 0, counter: 0 };
 
-/** How far the stamps of others can move this clock ahead of the wall clock. A guess. */
+/** How far the stamps of others can move this clock ahead of the wall clock. */
 export const HLC_DRIFT_MS_MAX = 60_000;
 export const HLC_COUNTER_MAX = 65_535;
 

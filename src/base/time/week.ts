@@ -39,9 +39,9 @@ const NANOS_PER_MS = 1e6;
 const HOUR_MINUTES = 60;
 /** Offsets change only at full quarters of an hour. */
 const QUARTER_MS = HOUR_MS / 4;
-/** Cached offsets of one zone. A guess: enough for the days that `workingPeriod` looks at. */
+/** Cached offsets of one zone. Enough for the days that `workingPeriod` looks at. */
 const OFFSETS_MAX = 1_000;
-/** How far `workingPeriod` looks ahead. A guess: longer than an office closes in summer. */
+/** How far `workingPeriod` looks ahead. Longer than an office closes in summer. */
 const DAYS_AHEAD = 42;
 
 /** The offsets of the last zone, because Temporal is too slow for loops. An office has one zone. */

@@ -10,7 +10,7 @@ import { createHardware } from "#firmware-bridge/buses/hardware";
 import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";
 
-/** A check that hangs must not stop the others. A guess. */
+/** A check that hangs must not stop the others. */
 const CHECK_MS_MAX = 20 * SECOND_MS;
 
 /** This machine's node, as far as the command could ask it. */

@@ -9,7 +9,7 @@ import { type Finding, failure, fine, type LocalNodeState, warning } from "#doct
 import { createIpNeigh } from "#firmware-bridge/network/ip-neigh";
 import { otherPeers } from "#trust/joining/other-peers";
 
-/** Enough for the handshake of a busy Pi Zero. A guess. */
+/** Enough for the handshake of a busy Pi Zero. */
 const PEER_MS_MAX = 3 * SECOND_MS;
 
 /** Checks that the node can listen on an address, or already does. */

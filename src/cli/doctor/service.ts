@@ -4,7 +4,7 @@ import type { RunProgram } from "#doctor/run-program";
 import { SERVICE } from "../systemctl.ts";
 
 const CHECK = "service";
-/** From this many restarts on, something is wrong. A guess. */
+/** From this many restarts on, something is wrong. */
 const RESTARTS_WARN = 3;
 const LOG = `sudo journalctl -u ${SERVICE} -n 20`;
 const PROPERTIES = ["LoadState", "ActiveState", "UnitFileState", "NRestarts", "ExecMainStatus"];

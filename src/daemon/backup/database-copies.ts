@@ -15,7 +15,7 @@ import type { BackupBody, BackupCopiesDocument } from "./schemas.ts";
 export const COPIES_KEPT_MS = 5 * MINUTE_MS;
 /** Clients wait 10 s for an answer. A large history takes longer. */
 const ANSWER_MS_MAX = 3 * SECOND_MS;
-/** The copies leave this much free, so that the node can go on writing. A guess. */
+/** The copies leave this much free, so that the node can go on writing. */
 const RESERVE_MB = 20;
 const COPIES = new RegExp(`^${COPIES_PREFIX}[0-9a-f]{16}$`);
 

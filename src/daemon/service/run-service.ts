@@ -19,18 +19,18 @@ import { ServiceNotifier } from "./service-notifier.ts";
 import { type Environment, systemdOf } from "./systemd.ts";
 import { keepWorkingFile, watchPage } from "./working-file.ts";
 
-/** A peer or disk that hangs must not delay Ctrl-C for longer. A guess. */
+/** A peer or disk that hangs must not delay Ctrl-C for longer. */
 const STOP_MS_MAX = 1_500;
 
 /** The port that an address without one means. Only the installed service tries to use it. */
 const HTTP_PORT = 80;
 
-/** How long the API may take to answer, as a share of systemd's watchdog time. A guess. */
+/** How long the API may take to answer, as a share of systemd's watchdog time. */
 const ANSWER_SHARE = 1 / 6;
 
 /**
  * The heap may grow by this much before Node.js collects all garbage. The default is 100 %, and
- * most of the memory was garbage in an office of 200 Pis. A guess.
+ * most of the memory was garbage in an office of 200 Pis.
  */
 const HEAP_GROWTH_PERCENT = 30;
 

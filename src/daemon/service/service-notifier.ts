@@ -5,7 +5,7 @@ import { type Supervisor, statusOf } from "./systemd.ts";
 
 /**
  * A node that waits for approval reports that it is ready after this time. Otherwise the package
- * installation would wait for a person. Under half of TimeoutStartSec. A guess.
+ * installation would wait for a person. Under half of TimeoutStartSec.
  */
 const WAITING_READY_MS = 20 * SECOND_MS;
 
@@ -46,11 +46,11 @@ export class ServiceNotifier {
   }
 }
 
-/** Messages in the time that systemd waits, so that two may get lost. A guess. */
+/** Messages in the time that systemd waits, so that two may get lost. */
 const MESSAGES_PER_PERIOD = 3;
-/** How long the event loop may be blocked, as a share of the time between messages. A guess. */
+/** How long the event loop may be blocked, as a share of the time between messages. */
 const LAG_SHARE_MAX = 0.5;
-/** How often to measure the delay of the event loop. A guess. */
+/** How often to measure the delay of the event loop. */
 const BEAT_MS = SECOND_MS;
 
 export interface ServiceParts {

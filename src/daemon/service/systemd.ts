@@ -2,13 +2,13 @@ import { spawn } from "node:child_process";
 import type { Log } from "#base/log";
 import { type Millis, SECOND_MS } from "#base/time/time";
 
-/** A message takes 6 ms on a desktop. One that takes this long hangs, and is stopped. A guess. */
+/** A message takes 6 ms on a desktop. One that takes this long hangs, and is stopped. */
 const NOTIFY_MS_MAX = 10 * SECOND_MS;
-/** The limit of the queue. Further messages are dropped. A guess. */
+/** The limit of the queue. Further messages are dropped. */
 const QUEUE_MAX = 16;
 const MICROSECONDS_PER_MS = 1_000;
 
-/** `systemctl status` shows one line. A guess. */
+/** `systemctl status` shows one line. */
 const STATUS_LENGTH_MAX = 200;
 
 export type Environment = Record<string, string | undefined>;

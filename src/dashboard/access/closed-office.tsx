@@ -3,7 +3,7 @@ import { askToSignIn, retryStoredLink } from "../connection/own-key.ts";
 import type { User } from "../connection/user.ts";
 import { useTexts } from "../texts/locale.ts";
 
-/** A Pi refuses links until it knows the time, and nobody reloads a wall screen. A guess. */
+/** A Pi refuses links until it knows the time, and nobody reloads a wall screen. */
 const RETRY_LINK_MS = 30_000;
 
 /** Stands in for every view while the user may read nothing. */

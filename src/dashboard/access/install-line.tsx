@@ -12,7 +12,7 @@ import { useTexts } from "../texts/locale.ts";
 
 /** The choice that is no Pi: the release if there is one, and otherwise nothing yet. */
 const NO_PI = "";
-/** A Pi reads its whole package for the first answer. A guess. */
+/** A Pi reads its whole package for the first answer. */
 const ANSWER_MS_MAX = 20_000;
 
 interface InstallLineProps {

@@ -19,7 +19,7 @@ import { type Fields, Form } from "../forms/forms.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
 
-/** A running Pi answers sooner. A guess. */
+/** A running Pi answers sooner. */
 const ANSWER_MS_MAX = 60_000;
 
 interface Props {

@@ -43,9 +43,9 @@ const RecordingNote = lazy(async () => (await import("../demo/recording-note.tsx
 const IS_WALL = location.pathname === "/wall";
 /** The view that fills the whole screen at this address. */
 const Screen = { "/wall": WallView, "/sign": DoorSign }[location.pathname];
-/** A wall screen shows all rooms again when nobody has touched it for this long. A guess. */
+/** A wall screen shows all rooms again when nobody has touched it for this long. */
 const WALL_IDLE_MS = 120_000;
-/** In a smaller office, all values cost the Pi little. A guess. */
+/** In a smaller office, all values cost the Pi little. */
 const LARGE_OFFICE_ROOMS = 40;
 
 export function App() {

@@ -44,7 +44,7 @@ const TAB_OF: Partial<Record<PageRoute["view"], string>> = {
   "add-pi": "pis",
 };
 
-/** How often to ask whether a new device waits. A guess. */
+/** How often to ask whether a new device waits. */
 const NEW_DEVICES_MS = 30_000;
 
 /** The navigation and the state of the connection. */

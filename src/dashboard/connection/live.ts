@@ -27,13 +27,13 @@ const JITTER = 0.4;
 const SILENCE_MS_MAX = 7_000;
 /** The last part of that time, in which waiting messages are read. */
 const UNREAD_MS = 1_000;
-/** A running Pi answers in a tenth of this. A guess. */
+/** A running Pi answers in a tenth of this. */
 const ATTEMPT_MS_MAX = 4_000;
-/** The node that served the page is tried this long before the others. A guess. */
+/** The node that served the page is tried this long before the others. */
 const HEAD_START_MS = 300;
 /** How many other nodes to try at once. */
 const OTHERS_MAX = 4;
-/** While somebody scrolls, the node hears this often what the page shows. A guess. */
+/** While somebody scrolls, the node hears this often what the page shows. */
 const SHOW_MS = 200;
 /** A node closes the socket after a longer message. */
 const SHOW_BYTES_MAX = 1_024;

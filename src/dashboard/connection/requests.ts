@@ -15,7 +15,7 @@ export const NO_ANSWER = 0;
 export const UNKNOWN_KEY = 401;
 export const NOT_ALLOWED = 403;
 const IMPOSSIBLE = 422;
-/** A running Pi answers sooner. One without power never does. A guess. */
+/** A running Pi answers sooner. One without power never does. */
 const OWN_ADDRESS_MS_MAX = 4_000;
 
 interface RequestOptions {

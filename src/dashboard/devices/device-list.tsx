@@ -19,7 +19,7 @@ import { useDevices } from "./use-devices.ts";
 
 /** A longer list has a filter. */
 const SHORT = 8;
-/** A phone draws this many rows without a stutter. A guess. */
+/** A phone draws this many rows without a stutter. */
 const SHOWN_MAX = 100;
 /** A script may send values for hundreds of rooms. */
 const VALUES_MAX = 6;

@@ -19,7 +19,7 @@ import { valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
 import { type AllSettings, SETTINGS_PATH, useChangeDevice } from "./use-devices.ts";
 
-/** How often to load the values of the sensors to compare with. A guess. */
+/** How often to load the values of the sensors to compare with. */
 const REFERENCES_MS = 10_000;
 
 interface Props {

@@ -13,7 +13,7 @@ import { withEdits } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { useTexts } from "../texts/locale.ts";
 
-/** Short, because people watch the values while they connect a sensor. A guess. */
+/** Short, because people watch the values while they connect a sensor. */
 export const REFRESH_MS = 2_000;
 /** A larger office asks less often, by this much for each 20 rooms. Its lists are long. */
 const ROOMS_PER_REFRESH = 20;

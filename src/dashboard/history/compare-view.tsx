@@ -14,7 +14,7 @@ import { SpaceNote } from "./space-note.tsx";
 
 /** Quick clicks on "earlier" become one request. */
 const SETTLE_MS = 200;
-/** When to ask again after a complete answer, and after another one. Guesses. */
+/** When to ask again after a complete answer, and after another one. */
 const REFRESH_MS = 300_000;
 const RETRY_MS = 5_000;
 

@@ -15,7 +15,7 @@ const INTERVALS_S = [60, 300, 600, 3_600, 14_400, 86_400] as const;
 /** A screen can't show more. */
 const POINTS_MAX = 800;
 const POINTS_MIN = 6;
-/** How often to reload the chart. A guess. */
+/** How often to reload the chart. */
 const REFRESH_MS = 60_000;
 
 /** A room or a device, and the name of its line. */

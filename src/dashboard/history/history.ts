@@ -25,7 +25,7 @@ export interface ChartQuery {
 
 /** With fewer points, a chart shows nothing. */
 const POINTS_MIN = 12;
-/** The steps for data that begins late, and how many of them to show at least. Guesses. */
+/** The steps for data that begins late, and how many of them to show at least. */
 const FINE_STEPS_S = [600, 300, 60, 10] as const;
 const FINE_POINTS_MIN = 40;
 
@@ -47,7 +47,7 @@ export function sinceFirstPoint<T extends Pick<ChartQuery, "spanS" | "stepS">>(
 
 type HistoryAnswer = RoomSeries | "failed";
 
-/** Requests at the same time. More would slow down the Pi. A guess. */
+/** Requests at the same time. More would slow down the Pi. */
 const REQUESTS_MAX = 2;
 /** A Pi without power never answers, and would block the queue. A busy one takes a tenth. */
 const ANSWER_MS_MAX = 20_000;

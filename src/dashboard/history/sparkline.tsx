@@ -5,7 +5,7 @@ import { loadSeries, type RoomSeries, type SeriesPoint, sinceFirstPoint } from "
 
 const DAY_S = 86_400;
 const STEP_S = 1_200;
-/** How soon to ask again after a failure. A guess. */
+/** How soon to ask again after a failure. */
 const RETRY_MS = 60_000;
 /** The last step is not complete, and the series was loaded up to one step ago. */
 const GAP_STEPS = 3;

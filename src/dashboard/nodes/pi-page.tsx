@@ -17,7 +17,7 @@ import { PiUpdate } from "../updates/pi-update.tsx";
 import { Facts, PiState, Problems } from "./pi-list.tsx";
 import { RemovePi } from "./remove-pi.tsx";
 
-/** How often to ask for the results of the checks. A guess. */
+/** How often to ask for the results of the checks. */
 const FINDINGS_MS = 10_000;
 const SIGNS = { ok: "✓", warn: "!", fail: "✕" } as const;
 

@@ -16,7 +16,7 @@ import { Figures } from "./figures.tsx";
 
 const LENGTHS = ["week", "month"] as const;
 
-/** How soon to ask again while the report is prepared. A guess. */
+/** How soon to ask again while the report is prepared. */
 const AGAIN_MS = 500;
 /** History is kept for two years. */
 const PERIODS = { week: 105, month: 25 };

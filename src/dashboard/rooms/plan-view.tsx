@@ -21,7 +21,7 @@ import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { presenceText, stateClass } from "./presence.ts";
 
-/** Other people may edit the plan at the same time. A guess. */
+/** Other people may edit the plan at the same time. */
 const REFRESH_MS = 10_000;
 const NO_PLAN: PlanDocument = { pictures: [], places: {} };
 /** How far an arrow key moves a room, as a share of the plan's size. */
@@ -32,7 +32,7 @@ const WEBP_QUALITY = 0.8;
 
 /** Width by height, until the picture is loaded. */
 const DEFAULT_RATIO = 1.8;
-/** How often to move overlapping labels apart. Then what is left stays. A guess. */
+/** How often to move overlapping labels apart. Then what is left stays. */
 const SPREAD_ROUNDS = 40;
 /** Space between two labels, in pixels. */
 const LABEL_GAP = 4;

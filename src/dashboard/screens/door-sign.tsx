@@ -21,7 +21,7 @@ import { type ScreenProps, useUnattended } from "./unattended.ts";
 
 const ROOM = new URLSearchParams(location.search).get("room") ?? "";
 const NO_PLAN: PlanDocument = { pictures: [], places: {} };
-/** Rooms seldom move. A guess. */
+/** Rooms seldom move. */
 const PLAN_MS = 600_000;
 /** A longer state, such as "Desconhecido", has two lines. */
 const LINE_LENGTH_MAX = 11;

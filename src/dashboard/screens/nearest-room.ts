@@ -1,7 +1,7 @@
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 
-/** Nobody walks to a room that is booked this soon. A guess. */
+/** Nobody walks to a room that is booked this soon. */
 const FREE_MS_MIN = 10 * 60_000;
 /** Width by height of a usual plan. Places are shares of these. */
 const PLAN_RATIO = 1.6;

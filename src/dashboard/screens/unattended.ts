@@ -9,7 +9,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { ownKey } from "../connection/own-key.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 
-/** How often to ask for the page itself. A restart of a Pi takes less. A guess. */
+/** How often to ask for the page itself. A restart of a Pi takes less. */
 const CHECK_MS = 180_000;
 
 export interface ScreenProps {

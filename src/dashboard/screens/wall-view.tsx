@@ -28,7 +28,7 @@ const TILE_WIDTH_MIN = 300;
 const TILE_HEIGHT_MIN = 220;
 /** The line on top takes this much of the screen's height. The rest is for the tiles. */
 const TILES_SHARE = 0.86;
-/** How long to show each page, if there are more rooms than tiles. A guess. */
+/** How long to show each page, if there are more rooms than tiles. */
 const PAGE_MS = 20_000;
 /** The smallest size of a long text, relative to a short one. */
 const SIZE_MIN = 0.6;

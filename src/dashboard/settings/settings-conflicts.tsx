@@ -19,7 +19,7 @@ interface Props {
   save(patch: Values): void;
 }
 
-/** How long to point to a change that lost against another one. A guess. */
+/** How long to point to a change that lost against another one. */
 const CONFLICT_MS_MAX = 7 * 24 * 3_600_000;
 
 /** Changes that lost against one made at the same time, and keys that this Pi does not apply. */

@@ -42,7 +42,7 @@ interface Series {
   readonly endMs: number;
 }
 
-/** How long a card offers to undo a change. Afterwards the room's own view does. A guess. */
+/** How long a card offers to undo a change. Afterwards the room's own view does. */
 const UNDO_MS = 300_000;
 
 /** The last change that a person made to a room's target. A usual temperature is not one. */

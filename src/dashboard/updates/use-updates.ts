@@ -1,7 +1,7 @@
 import type { UpdatesDocument } from "#office/updates/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 
-/** A step of an update takes minutes, but somebody may be watching. A guess. */
+/** A step of an update takes minutes, but somebody may be watching. */
 const POLL_MS = 3_000;
 
 /** The updates of the office, undefined until a Pi has answered, and a function that asks again. */

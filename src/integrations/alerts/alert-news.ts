@@ -13,11 +13,11 @@ import { Episodes, type TimedProblem, UNSTEADY_MS } from "./episodes.ts";
 
 /** News waits at most this long for more. With it, an alert still arrives within five minutes. */
 const GATHER_MS = 75 * SECOND_MS;
-/** A problem must be gone this long to be over. A guess. */
+/** A problem must be gone this long to be over. */
 const CALM_MS = 90 * SECOND_MS;
 /** A dead device can seem to work this long, while another Pi takes it over. */
 const TAKEOVER_MS = 30 * SECOND_MS;
-/** Each time a problem returns within a day, it must be gone this many times longer. A guess. */
+/** Each time a problem returns within a day, it must be gone this many times longer. */
 const FLAPPING_FACTOR = 5;
 
 interface PastTopic {

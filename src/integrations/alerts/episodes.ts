@@ -5,11 +5,11 @@ import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { LASTING_MS, rulesOf } from "#base/problems/problem-types";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 
-/** A shorter gap counts as part of the problem: another Pi may be taking over. A guess. */
+/** A shorter gap counts as part of the problem: another Pi may be taking over. */
 const GAP_MS = MINUTE_MS;
-/** Short failures add up until there has been none for this long. A guess. */
+/** Short failures add up until there has been none for this long. */
 export const UNSTEADY_MS = 30 * MINUTE_MS;
-/** A problem that has lasted this long without a cause is not just an effect. A guess. */
+/** A problem that has lasted this long without a cause is not just an effect. */
 const INDEPENDENT_MS = MINUTE_MS;
 
 /** A problem that is there now. */

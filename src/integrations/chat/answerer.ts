@@ -5,18 +5,18 @@ import type { IntegrationContext } from "../context.ts";
 import { pauseMs } from "../delivery.ts";
 import type { ChatQuestion, ChatService } from "./service.ts";
 
-/** The next node claims a question if the one before has not done so by then. A guess. */
+/** The next node claims a question if the one before has not done so by then. */
 const TURN_MS = 2 * SECOND_MS;
 /** Time for two simultaneous claims to reach each other: a few times the delay of a link. */
 const CLAIM_MS = 300;
 /** A claim that was not renewed for this long is no longer valid. */
 const CLAIM_MS_MAX = 5 * SECOND_MS;
 const RENEW_MS = 1.5 * SECOND_MS;
-/** Later answers are useless. A guess. */
+/** Later answers are useless. */
 const QUESTION_MS_MAX = 5 * MINUTE_MS;
 /** Slack sends a message again for up to 5 minutes. */
 const ANSWERED_MS = 10 * MINUTE_MS;
-/** Guesses: many more than an office asks. */
+/** Many more than an office asks. */
 const OPEN_COUNT_MAX = 64;
 const ANSWERED_COUNT_MAX = 128;
 

@@ -17,12 +17,12 @@ export interface ChatSession {
 
 /** Slack allows an app ten connections. With three, two Pis can fail at once. */
 const CONNECTED_MAX = 3;
-/** How often to check who is to be connected. A guess. */
+/** How often to check who is to be connected. */
 const STANDBY_MS = 5 * SECOND_MS;
-/** After a start, the other nodes first have to say that they have the same chat. A guess. */
+/** After a start, the other nodes first have to say that they have the same chat. */
 const FIRST_MS = SECOND_MS;
 
-/** After a connection of at least this length, the next pause is short again. A guess. */
+/** After a connection of at least this length, the next pause is short again. */
 const GOOD_MS = 5 * SECOND_MS;
 
 type State =

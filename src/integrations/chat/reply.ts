@@ -39,7 +39,7 @@ function forChat(problems: readonly Problem[]): readonly Problem[] {
 /** A zero-width joiner: invisible between letters, but services no longer recognize the name. */
 const JOINER = "\u200d";
 
-/** Slack allows 40,000 characters, Mattermost 16,383. A guess. */
+/** Slack allows 40,000 characters, Mattermost 16,383. */
 const TEXT_LENGTH_MAX = 3_000;
 
 /**

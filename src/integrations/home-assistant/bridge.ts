@@ -13,9 +13,9 @@ import type { MqttSettings } from "./settings.ts";
 import { Topics } from "./topics.ts";
 
 const UPDATE_MS = SECOND_MS;
-/** By then, the other nodes have said whether they have the broker configured too. A guess. */
+/** By then, the other nodes have said whether they have the broker configured too. */
 const SOON_MS = SECOND_MS / 4;
-/** Changes within this time are published together. A guess. */
+/** Changes within this time are published together. */
 const GATHER_MS = 100;
 /**
  * Without urgent news, a large office is looked at less often: from 500 devices on, every 10 s.
@@ -24,14 +24,14 @@ const GATHER_MS = 100;
 const LOOK_MS = { perDevice: 20, max: 10 * SECOND_MS };
 /** Single devices are updated less often when there are many: 500 once a minute. */
 const MS_PER_SENSOR_DEVICE = 120;
-/** The longest pause between attempts to connect. A guess. */
+/** The longest pause between attempts to connect. */
 const PAUSE_MS_MAX = 30 * SECOND_MS;
-/** A refused login is tried again after this, in case somebody fixed it. A guess. */
+/** A refused login is tried again after this, in case somebody fixed it. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
 /** The standby node waits this long for the retained status of the publishing node. */
 const LISTEN_MS = 2 * SECOND_MS;
 /**
- * After this time a node has received all rooms, so it can delete the devices of others. A guess.
+ * After this time a node has received all rooms, so it can delete the devices of others.
  */
 const DELETE_AFTER_MS = 10 * SECOND_MS;
 

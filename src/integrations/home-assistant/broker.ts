@@ -5,7 +5,7 @@ import type { MqttSettings } from "./settings.ts";
 
 /** After 1.5 times this, the broker considers a silent client dead (MQTT 3.1.1, 3.1.2.10). */
 const KEEP_ALIVE_S = 15;
-/** For the connection and its acknowledgement. A guess. */
+/** For the connection and its acknowledgement. */
 const CONNECT_MS_MAX = 10 * SECOND_MS;
 
 export interface BrokerMessage {

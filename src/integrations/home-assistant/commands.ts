@@ -10,9 +10,9 @@ import type { CommandTopic, Topics } from "./topics.ts";
 
 /** Enough for a number, "clear" and "none". */
 const TEXT_LENGTH_MAX = 32;
-/** Each write is synced to the SD card. The rest waits for the next update. A guess. */
+/** Each write is synced to the SD card. The rest waits for the next update. */
 const WRITES_MAX = 8;
-/** Commands between two updates. A guess. */
+/** Commands between two updates. */
 const WAITING_MAX = 256;
 const CLEARING: readonly string[] = ["none", "clear"];
 const WORDS: Readonly<Record<"output" | "mode" | "preset", readonly string[]>> = {

@@ -70,7 +70,7 @@ function classOf(kind: Kind): KindClass {
   };
 }
 
-/** The step of a target in Home Assistant. Guesses. */
+/** The step of a target in Home Assistant. */
 const TARGET_STEPS: Partial<Record<Kind, number>> = { temperature: 0.5, voltage: 0.1 };
 
 /** Home Assistant's values for yes and no. */

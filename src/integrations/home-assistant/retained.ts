@@ -2,9 +2,9 @@ import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Component } from "./entities.ts";
 import type { Topics } from "./topics.ts";
 
-/** Number of devices to remember, so that a broker can't fill the memory. A guess. */
+/** Number of devices to remember, so that a broker can't fill the memory. */
 const DEVICES_MAX = 4_000;
-/** Messages that wait for an acknowledgement at once, for distant brokers. A guess. */
+/** Messages that wait for an acknowledgement at once, for distant brokers. */
 const IN_FLIGHT_MAX = 32;
 
 /**
@@ -15,7 +15,7 @@ const IN_FLIGHT_MAX = 32;
 const REPEAT_MS = 30 * SECOND_MS;
 /**
  * A state follows a changed discovery message after this time, even if it is the same. Home
- * Assistant needs a moment to accept new limits and modes, and it forgets the preset. A guess.
+ * Assistant needs a moment to accept new limits and modes, and it forgets the preset.
  */
 const APPLY_MS = SECOND_MS;
 /** After new slow values, the next ones wait this long. Sensors seldom report more often. */

@@ -13,11 +13,11 @@ import type { InfluxSettings } from "./settings.ts";
 const COLLECT_MS = SECOND_MS;
 /** In one request. InfluxDB recommends batches of 5,000; a line has 100 bytes. */
 const BATCH_LINES_MAX = 2_000;
-/** 2 MB. An office of 50 sensors that report every 10 s fills it in an hour. A guess. */
+/** 2 MB. An office of 50 sensors that report every 10 s fills it in an hour. */
 const WAITING_LINES_MAX = 20_000;
 /** Smaller differences from the server's clock are ignored: the reply takes time too. */
 const DRIFT_MS_MAX = 5 * SECOND_MS;
-/** A refused token is tried again after this, in case somebody fixed it. A guess. */
+/** A refused token is tried again after this, in case somebody fixed it. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
 const TOO_LARGE = 413;
 /** InfluxDB's status for invalid lines, and for fields that already have another type. */

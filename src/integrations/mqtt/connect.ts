@@ -7,7 +7,7 @@ import { MESSAGE_BYTES_MAX } from "./login.ts";
 
 /** The library collects a packet of up to 256 MB before it looks at its length. */
 const PACKET_BYTES_MAX = 8 * MESSAGE_BYTES_MAX;
-/** Other work runs after this much, which is about 30 announcements. Guesses. */
+/** Other work runs after this much, which is about 30 announcements. */
 const TURN_BYTES_MAX = 16 * 1024;
 const MESSAGE_COST_BYTES = 256;
 

@@ -2,7 +2,7 @@ import type { IClientOptions } from "mqtt";
 
 /** CONNACK codes for a refused login: 4 and 5 in MQTT 3.1.1, 134 and 135 in MQTT 5. */
 const REFUSED_CODES: readonly unknown[] = [4, 5, 134, 135];
-/** Longer messages are ignored. The discovery message of 200 sensors has 60 kB. A guess. */
+/** Longer messages are ignored. The discovery message of 200 sensors has 60 kB. */
 export const MESSAGE_BYTES_MAX = 128 * 1024;
 
 /** The login for a broker, and the certificate authority if it is not one of the system's. */

@@ -12,9 +12,9 @@ import { documentOf, type Sender } from "../notifier.ts";
 import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "./login.ts";
 import type { MqttTopicSettings } from "./settings.ts";
 
-/** For the connection, and for each acknowledgement. A guess. */
+/** For the connection, and for each acknowledgement. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;
-/** An acknowledgement may queue this long behind messages that keep arriving. A guess. */
+/** An acknowledgement may queue this long behind messages that keep arriving. */
 const QUEUED_MS_MAX = MINUTE_MS;
 /** A broker that has become silent is noticed after 1.5 times this. */
 const KEEP_ALIVE_S = 10;

@@ -6,24 +6,24 @@ import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 
 /** Pause before an unconfirmed address is dialled again. It doubles each time. */
 export const RETRY_MS_FIRST = 30 * SECOND_MS;
-/** The longest such pause. A guess: a Pi that was off is found within it. */
+/** The longest such pause. A Pi that was off is found within it. */
 export const RETRY_MS_LAST = 10 * MINUTE_MS;
 /** Unconfirmed nodes at once. With the pauses above, this limits all dials caused by hints. */
 export const CANDIDATES_MAX = 256;
-/** An unconfirmed node without a hint for this long can be replaced by another. A guess. */
+/** An unconfirmed node without a hint for this long can be replaced by another. */
 export const CANDIDATE_MS = 10 * MINUTE_MS;
-/** Nodes whose confirmed addresses are remembered. A guess. */
+/** Nodes whose confirmed addresses are remembered. */
 const CONFIRMED_MAX = 1_024;
 /** Confirmed addresses that always stay in the list, however many others are hinted. */
 export const CONFIRMED_MIN = 2;
 
 /**
  * Different unconfirmed nodes that are dialled at one address, or one machine, in UNCONFIRMED_MS. A
- * member could make up many nodes to turn all others against one address. Guesses.
+ * member could make up many nodes to turn all others against one address.
  */
 export const UNCONFIRMED_MAX = { address: 4, machine: 16 };
 export const UNCONFIRMED_MS = 5 * MINUTE_MS;
-/** Addresses and machines remembered with such nodes. A guess. */
+/** Addresses and machines remembered with such nodes. */
 const PLACES_MAX = 4_096;
 
 interface Tries {

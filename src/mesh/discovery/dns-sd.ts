@@ -47,11 +47,11 @@ const REFRESH_MS_LAST = MINUTE_MS;
 const REFRESH_RESET_MS = MINUTE_MS;
 /** Another mesh that was silent for this long is gone. Its nodes answer every query. */
 const OTHER_MS_MAX = 5 * MINUTE_MS;
-/** Other meshes remembered. A guess. */
+/** Other meshes remembered. */
 const OTHERS_MAX = 4;
 /** Limit for sending the goodbye packet. */
 const GOODBYE_MS_MAX = 1 * SECOND_MS;
-/** How long servers have to answer. Devices on Wi-Fi may sleep for a second. A guess. */
+/** How long servers have to answer. Devices on Wi-Fi may sleep for a second. */
 const SERVERS_MS = 2 * SECOND_MS;
 const SERVERS_MAX = 1_024;
 

@@ -10,9 +10,9 @@ const PACKET_BYTES_MAX = 9_000;
 const HEADER_BYTES = 12;
 /** Offset of the record counts in a packet (RFC 1035, section 4.1.1). */
 const COUNTS_AT = 4;
-/** Questions and records in one packet. Nodes never send more. A guess. */
+/** Questions and records in one packet. Nodes never send more. */
 const RECORDS_MAX = 256;
-/** Compression pointers in one name; normally one, or one per shared label. A guess. */
+/** Compression pointers in one name; normally one, or one per shared label. */
 const JUMPS_MAX = 8;
 const NAME_BYTES_MAX = 255;
 const TYPE_A = 1;

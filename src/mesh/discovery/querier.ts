@@ -18,15 +18,15 @@ const JITTER = 0.3;
  * With the question, 15 stay below 1232 bytes, which every IPv6 link carries in one piece.
  */
 export const KNOWN_PER_PACKET = 15;
-/** Packets per query. Nodes missing from its known answers just answer again. A guess. */
+/** Packets per query. Nodes missing from its known answers just answer again. */
 const PACKETS_MAX = 4;
 /** More known answers of a truncated query arrive within this time (RFC 6762, section 7.2). */
 const MORE_ANSWERS_MS = 500;
-/** A query that arrives this soon after one of ours may be its echo. A guess. */
+/** A query that arrives this soon after one of ours may be its echo. */
 const ECHO_MS = 500;
 /**
  * How long queries of other nodes can replace ours, so that a faulty or hostile node can't suppress
- * them for ever. A guess; the range is wide so that not all nodes query at once.
+ * them for ever. The range is wide so that not all nodes query at once.
  */
 const SUPPRESSED_MS_MAX = [8 * QUERY_MS_LAST, 16 * QUERY_MS_LAST] as const;
 /** The truncated bit (RFC 1035, section 4.1.1). */

@@ -19,7 +19,7 @@ export const SERVICE_TYPE = "_watercooler._tcp.local";
 const SERVICE_TYPE_LIST = "_services._dns-sd._udp.local";
 /** Lifetime of a record in seconds (RFC 6762, section 10, for records with a host name). */
 export const TTL_S = 120;
-/** Records in one packet. Nodes never send more. A guess. */
+/** Records in one packet. Nodes never send more. */
 export const RECORDS_MAX = 256;
 const FINGERPRINT_DIGITS = 16;
 

@@ -16,7 +16,7 @@ const ANSWER_DELAY_MS = [20, 120] as const;
 const ANSWER_DELAY_MS_TRUNCATED = [400, 500] as const;
 /** A record is multicast at most this often (RFC 6762, section 6). */
 const REPEAT_MS = 1 * SECOND_MS;
-/** Pending queries. A guess; one answer serves them all. */
+/** Pending queries. One answer serves them all. */
 const PENDING_MAX = 64;
 
 export interface SegmentParts {

@@ -19,10 +19,10 @@ const REPEATED_MS = [500, 3_000] as const;
 const FOREIGN_MS = 120 * SECOND_MS;
 /** An answer replaces only records that were cached over a second ago (RFC 6762, section 10.2). */
 const REPLACE_AFTER_MS = 1_500;
-/** A Pi of the office needs this long to tell the others its new address. A guess. */
+/** A Pi of the office needs this long to tell the others its new address. */
 const NEW_ADDRESS_MS = 10 * SECOND_MS;
 const RIVALS_MAX = 4;
-/** Queries waiting for an answer. A guess; one answer serves all that came from port 5353. */
+/** Queries waiting for an answer. One answer serves all that came from port 5353. */
 const PENDING_MAX = 64;
 
 /** An address of this machine, as a record's type and data. */

@@ -100,11 +100,11 @@ export interface LinkTransport {
   stop(): Promise<void>;
 }
 
-/** Largest frame, in either direction. A guess: a full batch of entries is smaller. */
+/** Largest frame, in either direction. A full batch of entries is smaller. */
 export const FRAME_BYTES_MAX = 256 * 1024;
 /** Largest hello. A credential chain of a few delegations fits. */
 export const HELLO_BYTES_MAX = 8 * 1024;
-/** Data queued for a slow peer before its link is closed. A guess: four full frames. */
+/** Data queued for a slow peer before its link is closed. Four full frames. */
 export const LINK_BUFFER_BYTES_MAX = 1024 * 1024;
 /** Limit for TLS and hello together. */
 export const HANDSHAKE_MS_MAX = 5_000;

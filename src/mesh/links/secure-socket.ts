@@ -78,9 +78,9 @@ export function peerIdOf(socket: TLSSocket): Result<NodeId, "no-certificate" | "
   }
 }
 
-/** How long to wait for the peer's close frame before terminating. A guess. */
+/** How long to wait for the peer's close frame before terminating. */
 const CLOSE_MS_MAX = 500;
-/** TCP keep-alive. The overlay's own keep-alives are faster. A guess. */
+/** TCP keep-alive. The overlay's own keep-alives are faster. */
 const TCP_KEEP_ALIVE_MS = 30_000;
 
 /** 1000 is a normal close, 4000 to 4999 are for applications (RFC 6455, section 7.4). */

@@ -21,14 +21,14 @@ import { Rows } from "./rows.ts";
 const PAGE_BYTES = 2048;
 /**
  * Pages in the log before they are copied into the file: 2 MB. Many changes of one page are then
- * copied once. A larger log makes the next start slower. A guess.
+ * copied once. A larger log makes the next start slower.
  */
 const LOG_PAGES_MAX = 1000;
 /** Size to which the log file is cut after it was copied. */
 const LOG_FILE_BYTES_MAX = LOG_PAGES_MAX * PAGE_BYTES;
 /** The data of 32 nodes is 200 kB (measured). */
 const CACHE_KIB_MAX = 512;
-/** How long to wait at start for another program, such as the sqlite3 shell. A guess. */
+/** How long to wait at start for another program, such as the sqlite3 shell. */
 const BUSY_MS_MAX = 2_000;
 
 /** An open database, checked, with the schema of this version. */

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
-/** Damaged files kept for inspection; older ones are deleted. A guess. */
+/** Damaged files kept for inspection; older ones are deleted. */
 export const ASIDE_FILES_MAX = 3;
 
 /** The files of a database: the database, its log, and an index that other programs may create. */

@@ -2,7 +2,7 @@ import type { Service } from "#base/service";
 import type { NodeContext } from "../node-context.ts";
 import type { AnyRegister } from "./register.ts";
 
-/** A wipe writes the whole file again, so the next one waits this long. A guess. */
+/** A wipe writes the whole file again, so the next one waits this long. */
 const PAUSE_MS = 1_000;
 
 /** Wipes this Pi's files when a private value of a register has left the replica. */

@@ -13,9 +13,9 @@ import { ONLY } from "#mesh/tables/keys";
 import { heldSigners, type RegisterWrite } from "#mesh/tables/register";
 import { decodeWrite, encodeSigned } from "#mesh/tables/register-write";
 
-/** The holds end this long after the owner's last step. A guess. */
+/** The holds end this long after the owner's last step. */
 export const HOLD_MS = 2 * MINUTE_MS;
-/** By then, the other Pis have heard of a removal. A guess. */
+/** By then, the other Pis have heard of a removal. */
 const SPREAD_MS = 30 * SECOND_MS;
 
 /** The keys whose new changes do not count on this Pi. All holds end together. */

@@ -28,7 +28,7 @@ import { BY_MQTT, isIpAddress } from "../people/phones.ts";
 import type { LogDocument } from "./schemas.ts";
 import { LOG_SLOTS, logTable } from "./tables.ts";
 
-/** The newest rows that one answer has. Each costs the check of a signature. A guess. */
+/** The newest rows that one answer has. Each costs the check of a signature. */
 const SHOWN_MAX = 500;
 /** The rows in one ring of all Pis together. Full logs must not fill a replica (`capacity.ts`). */
 const OFFICE_ROWS_MAX = 2_000;

@@ -8,7 +8,7 @@ import { carryChanges, signHere } from "./changes.ts";
 import { ownerProof, setupCode } from "./shared/recovery-key.ts";
 import { ownerRequestTable, REQUEST_SLOTS } from "./tables.ts";
 
-/** How long another Pi waits for the one with the recovery key, and how often it looks. Guesses. */
+/** How long another Pi waits for the one with the recovery key, and how often it looks. */
 const ANSWER_MS_MAX: Millis = 5 * SECOND_MS;
 const LOOK_MS: Millis = 100;
 

@@ -26,9 +26,9 @@ import {
 import { ONLY } from "#mesh/tables/keys";
 import { decodeWrite, encodeSigned } from "#mesh/tables/register-write";
 
-/** Rows of one link: a target for each room of a large office. A guess. */
+/** Rows of one link: a target for each room of a large office. */
 export const LINK_ROWS_MAX = 256;
-/** Rows of all visitors: years of phones that change their addresses. A guess. */
+/** Rows of all visitors: years of phones that change their addresses. */
 export const VISITOR_ROWS_MAX = 2_048;
 /** A longer value counts as several rows. */
 const ROW_BYTES = 512;

@@ -3,7 +3,7 @@ import { KEY_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import { keyOfParts, numberKey, wordKey } from "#mesh/tables/keys";
 import { nodeIdField, ownTable } from "#mesh/tables/own-table";
 
-/** The changes that each Pi remembers, of administrators and of everybody else. A guess. */
+/** The changes that each Pi remembers, of administrators and of everybody else. */
 export const LOG_SLOTS = 100;
 /** The requests for an owner that wait at one Pi. */
 export const REQUEST_SLOTS = 4;

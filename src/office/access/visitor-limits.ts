@@ -3,10 +3,10 @@ import type { Millis } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { CallingHost } from "#feature/caller";
 
-/** Changes of one host: enough to try a few temperatures in each room. Guesses. */
+/** Changes of one host: enough to try a few temperatures in each room. */
 const DEVICE_BURST = 30;
 const DEVICE_PER_SECOND = 0.1;
-/** Changes of all unregistered hosts, because an attacker can make up addresses. Guesses. */
+/** Changes of all unregistered hosts, because an attacker can make up addresses. */
 const UNKNOWN_BURST = 200;
 const UNKNOWN_PER_SECOND = 1;
 const DEVICES_MAX = 1_024;

@@ -25,9 +25,9 @@ import { FeedFetcher, isCovered } from "./fetcher.ts";
 import * as schemas from "./schemas.ts";
 import { calendarTable } from "./tables.ts";
 
-/** People may be this late. A guess. */
+/** People may be this late. */
 const LATE_MS = 10 * MINUTE_MS;
-/** A longer booking warms only its start. After that, people in the room keep it warm. Guesses. */
+/** A longer booking warms only its start. After that, people in the room keep it warm. */
 const WARMED_MS_MAX = 10 * HOUR_MS;
 const WARMED_START_MS = 2 * HOUR_MS;
 

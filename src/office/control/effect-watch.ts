@@ -21,7 +21,7 @@ const FAR_BELOW = 2;
 const ZERO_DEGC_K = 273.15;
 /** Sensors report no smaller change, in °C. */
 const STEP_MIN = 0.1;
-/** Short runs keep a room steadier than a long one with a pause of half a day. A guess. */
+/** Short runs keep a room steadier than a long one with a pause of half a day. */
 const LIMITED_RUN_MS = 15 * MINUTE_MS;
 /** A limit also ends when the room is this many °C warmer than at its coldest. */
 const RECOVERY = 1;

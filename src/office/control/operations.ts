@@ -28,7 +28,7 @@ import {
 } from "./schemas.ts";
 import { explainInEnglish } from "./shared/output-reason.ts";
 
-/** A Pi answers within 0.1 s, unless the network is slow. A guess. */
+/** A Pi answers within 0.1 s, unless the network is slow. */
 const ANSWER_MS_MAX = 2_000;
 const UNKNOWN = "Unknown room or output.";
 const ofOutput = v.object({

@@ -27,7 +27,7 @@ import { receiptTable } from "./tables.ts";
 
 /** How often an unchanged state is written again, with the new numbers in its reason. */
 export const REFRESH_MS = 5 * MINUTE_MS;
-/** A change of the power is written if it exceeds both. Guesses. */
+/** A change of the power is written if it exceeds both. */
 const POWER_CHANGE_MIN = { share: 0.1, watts: 5 };
 /** No output has so many. Another Pi can write a number from which none could count on. */
 const CHANGES_MAX = 2 ** 32;

@@ -16,12 +16,12 @@ export const AGAIN_MS = 4 * SECOND_MS;
 const ANSWER_MS_MAX = 8 * SECOND_MS;
 /** Devices count their timers and their uptime in whole seconds. */
 const SLACK_MS = 2 * SECOND_MS;
-/** A plug's meter follows its relay within this time, and then shows less than this. Guesses. */
+/** A plug's meter follows its relay within this time, and then shows less than this. */
 const METER_LAG_MS = 30 * SECOND_MS;
 const OFF_WATTS_MAX = 20;
 /**
  * A device with a timer of its own returns to its safe state this long after the last command. So
- * it does even if all Pis have died. A guess.
+ * it does even if all Pis have died.
  */
 const DEVICE_TIMER_MS = 2 * MINUTE_MS;
 /** By this time after the last command, that timer has surely ended. */

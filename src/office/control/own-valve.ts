@@ -13,11 +13,11 @@ import type { OutputControl, OutputMemory, OwnOutputParts } from "./own-output.t
 import { AGAIN_MS, answerOf, controlFacts } from "./own-output.ts";
 import type { Standing } from "./rules.ts";
 
-/** The gaps between commands for one setpoint. They grow, because each costs battery. Guesses. */
+/** The gaps between commands for one setpoint. They grow, because each costs battery. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
-/** A valve that sleeps answers within this time. A guess. */
+/** A valve that sleeps answers within this time. */
 const SLEEP_MS_MAX = 10 * MINUTE_MS;
-/** After a freeze, the reports and commands of that time arrive within this time. A guess. */
+/** After a freeze, the reports and commands of that time arrive within this time. */
 const THAW_MS = 15 * SECOND_MS;
 /** The setpoint that stands for an air conditioner's mode off. */
 const OFF = 0;

@@ -49,15 +49,15 @@ import { needOf, sharingFault, thermostatInputs, unitInputs } from "./thermostat
 const CHECK_MS = 5 * SECOND_MS;
 /** Readings of these kinds don't wait for that. */
 const URGENT_KINDS: readonly string[] = ["motion", "contact", "count"];
-/** The change of a lamp is written after its answer, or after this time without one. A guess. */
+/** The change of a lamp is written after its answer, or after this time without one. */
 const UNWRITTEN_MS_MAX = SECOND_MS / 4;
-/** The former Pi of an output has this long to let go of it, and to write its last row. A guess. */
+/** The former Pi of an output has this long to let go of it, and to write its last row. */
 const HANDOVER_MS = 3 * SECOND_MS;
-/** A Pi that finds no other one after its start leaves the plugs alone for this long. A guess. */
+/** A Pi that finds no other one after its start leaves the plugs alone for this long. */
 const SEARCH_MS = MINUTE_MS;
 /** The receipts of all outputs of a Pi: about a fifth of what it may store. */
 const RECEIPTS_PER_PI_MAX = 480;
-/** Fewer receipts for each output are a problem. A guess. */
+/** Fewer receipts for each output are a problem. */
 const RECEIPTS_MIN = 4;
 /** More rules for one output are left out, so that its receipts fit into an entry. */
 const RULES_MAX = 12;

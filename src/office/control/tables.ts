@@ -7,7 +7,7 @@ import { BY_HAND_MS_MAX, outputTable, receiptRecord } from "../devices/outputs/t
 import { decidesOnRoomUsers, roomUser } from "../rooms/tables.ts";
 import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 
-/** Changes to keep of each output. A guess: about a day of a heater. */
+/** Changes to keep of each output. About a day of a heater. */
 export const RECEIPTS_MAX = 24;
 
 /** The last changes of an output. A new one takes the place of the oldest. */

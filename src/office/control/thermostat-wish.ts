@@ -8,7 +8,7 @@ import type { ControlFacts, OutputPolicy } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 import type { Reason } from "./shared/output-reason.ts";
 
-/** How far from its setpoint a device starts, and stops, in °C. Guesses. */
+/** How far from its setpoint a device starts, and stops, in °C. */
 export const HEATING = { start: -0.3, stop: 0 };
 export const COOLING = { start: 0.8, stop: 0.2 };
 /**

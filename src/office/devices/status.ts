@@ -28,7 +28,7 @@ import type { Devices } from "./served-devices.ts";
 import { isSignal } from "./shared/signal.ts";
 import { heardTable, passwordTable } from "./tables.ts";
 
-/** In percent. A coin cell then lasts some more weeks. A guess. */
+/** In percent. A coin cell then lasts some more weeks. */
 const BATTERY_LOW = 15;
 
 export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {

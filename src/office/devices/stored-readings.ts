@@ -27,11 +27,11 @@ export interface StoredSample {
 const NONE: readonly StoredReading[] = [];
 /** A reading is stale after this many expected pauses; one reading may be late. */
 const SILENCES_UNTIL_STALE = 2;
-/** Extra time for a busy node and the way through the mesh. A guess. */
+/** Extra time for a busy node and the way through the mesh. */
 const STALE_MARGIN_MS = 15 * SECOND_MS;
 /**
  * If the replica's clock is ahead of the wall clock by more than this, a reading carries both, so
- * that charts can place it. A guess.
+ * that charts can place it.
  */
 const CLOCK_GAP_MS_MAX = SECOND_MS;
 /** Another Pi can write a time from which nobody could count on. */

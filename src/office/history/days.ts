@@ -18,9 +18,9 @@ import type { Tier } from "./storage/tiers.ts";
  */
 const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
 export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
-/** A report reads a fetched day within this time. A guess. */
+/** A report reads a fetched day within this time. */
 const READ_MS = 5 * MINUTE_MS;
-/** How long the report of today waits for missed readings. A guess. */
+/** How long the report of today waits for missed readings. */
 const OPEN_HOURS_MS_MAX = 10 * SECOND_MS;
 
 /** The history by whole UTC days, for reports. A day is named by its start. */

@@ -37,7 +37,7 @@ const SPAN_MS = DAY_MS;
 const POINTS_MAX = 2_000;
 /** The most points of all rooms together: a week of 300 rooms by the hour, about 3 MB. */
 const OFFICE_POINTS_MAX = 60_000;
-/** Points of a chart by default: one for every few pixels of a phone. A guess. */
+/** Points of a chart by default: one for every few pixels of a phone. */
 const POINTS_WANTED = 300;
 /** Steps that are easy to read on an axis. */
 const STEPS_MS: readonly Millis[] = [

@@ -1,7 +1,7 @@
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** Smaller differences are ignored: NTP errors and network delay. A guess. */
+/** Smaller differences are ignored: NTP errors and network delay. */
 const CLOSE_MS_MAX = 2 * MINUTE_MS;
 /**
  * Minimum time between two readings to compare. Old entries arrive all at once, and say nothing

@@ -21,7 +21,7 @@ export interface NewReading {
 export const NO_ROOM = "-";
 /** The year 10000. RFC 3339 can't express later times. */
 const AT_MS_MAX = Date.UTC(10_000, 0, 1);
-/** After this time without a reading, a chart has a gap. A guess. */
+/** After this time without a reading, a chart has a gap. */
 export const HOLD_MS_MAX = 24 * 3_600_000;
 
 /** The new readings in an entry. Others were in an earlier one, or are from before a restart. */

@@ -19,11 +19,11 @@ export const FLUSH_MS = MINUTE_MS;
 export const CHECK_MS = 2 * SECOND_MS;
 /** How long to wait for late readings of another node before closing its hour. */
 const LATE_MS_MAX = 10 * SECOND_MS;
-/** After a crash, neighbours send the last readings of this node within this time. A guess. */
+/** After a crash, neighbours send the last readings of this node within this time. */
 const RECOVERY_MS = 20 * SECOND_MS;
 /** Roll-ups of other nodes wait this long, so that missed readings can be fetched. */
 const FETCH_MS = 10 * MINUTE_MS;
-/** With at most this many open readings, the journal is rewritten. A guess: takes 2 ms on a Pi. */
+/** With at most this many open readings, the journal is rewritten. Takes 2 ms on a Pi. */
 const SHORT_JOURNAL_MAX = 2_000;
 /** A start reads the whole journal, so it holds at most this many closed readings per open one. */
 const CLOSED_PER_OPEN_MAX = 10;

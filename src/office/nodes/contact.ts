@@ -19,7 +19,7 @@ type NodeState = "alive" | "lost" | "stopped";
 const LOST_MS = 2 * SECOND_MS;
 /** Others serve the devices of a lost Pi after this time without contact. Lamps wait for it. */
 const ABSENT_MS = 5 * SECOND_MS;
-/** After this time, a Pi's values are old and all its work moves. A restart takes less. A guess. */
+/** After this time, a Pi's values are old and all its work moves. A restart takes less. */
 export const SILENT_MS = 20 * SECOND_MS;
 
 export interface Contact {

@@ -13,7 +13,7 @@ import { FAULTS_MAX, faultsTable } from "./tables.ts";
 
 /** How often to look for faults. Short ones are not worth a message to all Pis. */
 const CHECK_MS = 15 * SECOND_MS;
-/** New settings have failed by then, for example because a broker refuses the password. A guess. */
+/** New settings have failed by then, for example because a broker refuses the password. */
 const AFTER_CHANGE_MS = 2 * SECOND_MS;
 
 /** Collects the faults of this Pi's services, and tells the other Pis. */

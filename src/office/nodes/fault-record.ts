@@ -12,7 +12,7 @@ const TEXT_BYTES_MAX = 300;
 const FIGURES_MAX = 4;
 const TYPE = /^[a-z0-9-]+$/;
 
-/** Figures may change all the time. New words and new numbers wait this long. Guesses. */
+/** Figures may change all the time. New words and new numbers wait this long. */
 const WORDS_PAUSE_MS = 10 * SECOND_MS;
 const NUMBERS_PAUSE_MS = 5 * MINUTE_MS;
 

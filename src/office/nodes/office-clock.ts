@@ -10,7 +10,7 @@ import { silentNodes } from "./contact.ts";
 import { nodeName } from "./nodes.ts";
 import { faultsTable } from "./tables.ts";
 
-/** Clocks that differ by more are reported. A guess: above the accuracy of `clocksAhead`. */
+/** Clocks that differ by more are reported. Above the accuracy of `clocksAhead`. */
 const DIFFERENCE_MS_MAX = 10 * MINUTE_MS;
 /** Comparing the clocks of all Pis takes a look at all entries, so it is done this seldom. */
 const COMPARE_MS = 10 * SECOND_MS;

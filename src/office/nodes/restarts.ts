@@ -11,7 +11,7 @@ import { nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
 
-/** A Pi may be away this long for an update or a restart. A guess. */
+/** A Pi may be away this long for an update or a restart. */
 export const RESTART_MS_MAX = 5 * MINUTE_MS;
 export const LOG_LINES_MAX = 8;
 export const LOG_LINE_BYTES_MAX = 200;

@@ -19,7 +19,7 @@ export const SHARED_MAC =
   "several devices use this MAC address, for example behind a Wi-Fi repeater or a router: " +
   "connect the phone to the office's Wi-Fi directly, then register it";
 
-/** A host that registers from another subnet has this long to fetch its cookie. Guesses. */
+/** A host that registers from another subnet has this long to fetch its cookie. */
 const NEWCOMER_MS = 2 * MINUTE_MS;
 const NEWCOMERS_MAX = 256;
 

@@ -76,6 +76,6 @@ export function roomOfPerson(
 /** The network of an address. Undefined for loopback and link-local addresses. */
 function networkOf(ip: string): string | undefined {
   if (isLinkLocal(ip) || /^(?:127\.|::)/.test(ip)) return undefined;
-  // IPv6 networks have 64 bits (RFC 4291, 2.5.4), IPv4 networks of most offices 24. A guess.
+  // IPv6 networks have 64 bits (RFC 4291, 2.5.4), IPv4 networks of most offices 24.
   return firstAddress(ip, ip.includes(":") ? 64 : 24);
 }

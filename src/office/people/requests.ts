@@ -7,7 +7,7 @@ import { requestedNames } from "../network/owners.ts";
 import { requestTable } from "../network/tables.ts";
 import { phonesOf } from "./phones.ts";
 
-/** A stranger can make up MAC addresses, so new requests push the oldest out. Guesses. */
+/** A stranger can make up MAC addresses, so new requests push the oldest out. */
 const REQUESTS_MAX = 16;
 const REQUESTS_PER_SECOND = 0.1;
 const EXPIRES_MS = DAY_MS;

@@ -51,9 +51,9 @@ export const QUARTER_MINUTES = 15;
 const BEFORE_MS = 4 * HOUR_MS;
 /** The place of the day's first minute in `Minutes`. */
 const MIDNIGHT = BEFORE_MS / MINUTE_MS;
-/** A meter that rises faster than 30 kW was replaced. A guess. */
+/** A meter that rises faster than 30 kW was replaced. */
 const KWH_PER_MINUTE_MAX = 0.5;
-/** A meter that repeats its total may be this far behind. Before that, it stood still. A guess. */
+/** A meter that repeats its total may be this far behind. Before that, it stood still. */
 const LAG_MINUTES_MAX = 60;
 
 /** The terms that decide the flags of a room in a span. */

@@ -25,7 +25,7 @@ const ROWS_MAX = 1_300;
 const TABLE_BYTES_MAX = 512 * 1_024;
 /** A row may always have this size. */
 const ROW_BYTES_MIN = 400;
-/** A change that seems this far in the future shows that the clock is behind now. A guess. */
+/** A change that seems this far in the future shows that the clock is behind now. */
 const BEHIND_MS_MAX = 30 * DAY_MS;
 const change = record({ fromMs: uint(1, WALL_MS_MAX), json: text(2, VALUE_BYTES_MAX) });
 

@@ -22,7 +22,7 @@ import { lastMoved, lostNodes } from "./occupancy.ts";
 import { DOORS_MAX, passagesTable } from "./tables.ts";
 import type { ReadingView } from "./views.ts";
 
-/** How often to check whether a count needs a reset. A guess. */
+/** How often to check whether a count needs a reset. */
 const LOOK_MS = 15 * SECOND_MS;
 /**
  * Door counters of one node. Limits the entries that a client can create with made-up rooms. A

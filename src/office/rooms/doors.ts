@@ -112,9 +112,9 @@ export interface ResetQuestion {
   readonly sinceResetHourMs: Millis | undefined;
 }
 
-/** A room without motion for this long is empty at any hour. A guess. */
+/** A room without motion for this long is empty at any hour. */
 const DESERTED_MS = 6 * HOUR_MS;
-/** In the hours after the configured reset time, a shorter pause is enough. Guesses. */
+/** In the hours after the configured reset time, a shorter pause is enough. */
 const STILL_MS = 30 * MINUTE_MS;
 const NIGHT_MS = 3 * HOUR_MS;
 /** Longer than it takes until a dead node counts as silent. */

@@ -8,7 +8,7 @@ import { type Words, wordsOf } from "#base/text/words";
  * typos.
  */
 const TEXT_LENGTH_MAX = 72;
-/** Names with more words are only found by their first words. A guess. */
+/** Names with more words are only found by their first words. */
 const NAME_WORDS_MAX = 12;
 /** One typo per this many letters is accepted. A guess: "metting rom". */
 const LETTERS_PER_TYPO = 4;

@@ -10,7 +10,7 @@ import { type DoorFold, doorFolds } from "./doors.ts";
 import { roomReading } from "./rooms.ts";
 import type { OccupancyView, ReadingView } from "./views.ts";
 
-/** Half-life of the count while nobody moves or leaves. A guess. */
+/** Half-life of the count while nobody moves or leaves. */
 const COUNTED_HALF_LIFE_MS = 4 * HOUR_MS;
 /**
  * A motion sensor may report motion for a while after the last person left: most hold their output

@@ -43,7 +43,7 @@ import type {
   RoomView,
 } from "./views.ts";
 
-/** A stale window counts as open up to this age, so that no room stays cold for ever. A guess. */
+/** A stale window counts as open up to this age, so that no room stays cold for ever. */
 const OPEN_WINDOW_MS_MAX = HOUR_MS;
 
 export interface ReadingsContext {

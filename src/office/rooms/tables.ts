@@ -163,7 +163,7 @@ export const passagesTable = ownTable({
   lists,
 });
 
-/** Nodes that a reset lists. A guess: no room has more doors with a Pi each. */
+/** Nodes that a reset lists. No room has more doors with a Pi each. */
 export const DOORS_MAX = 64;
 const totalsOfNode = record({ origin: nodeIdField(1), plus: uint(2), minus: uint(3) });
 

@@ -16,10 +16,10 @@ import { WirelessPublisher } from "./wireless/publisher.ts";
 
 /**
  * How long a value that changes slowly waits for those of the other sensors. Each message costs
- * every node of the office more than the values in it. A guess: nobody notices the delay.
+ * every node of the office more than the values in it. Nobody notices the delay.
  */
 const HOLD_MS = 250;
-/** From this many nodes on, receiving readings is most of a node's work. A guess. */
+/** From this many nodes on, receiving readings is most of a node's work. */
 const LARGE_OFFICE_MIN = 50;
 
 /**

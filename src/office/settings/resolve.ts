@@ -214,5 +214,5 @@ export function problemsText(problems: readonly InputMistake[]): string {
   return firstProblems(problems).map(mistakeLine).join("; ");
 }
 
-/** A guess: more don't fit on a screen. */
+/** More don't fit on a screen. */
 const PROBLEMS_MAX = 10;

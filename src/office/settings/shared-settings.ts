@@ -13,7 +13,7 @@ import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
 import { currentSettings, settingsTable } from "./tables.ts";
 import { officeWeek } from "./week.ts";
 
-/** Changes within this time are reported together. A guess. */
+/** Changes within this time are reported together. */
 const NOTICE_MS = 250;
 const NO_PAST_WINDOWS = "the history does not tell windows from doors: try kind: contact, below: 1";
 

@@ -43,7 +43,7 @@ export interface Aim {
 
 /** Heating against frost ends this far above its limit. */
 const FROST_MARGIN = 1;
-/** In the mode auto, cooling aims this much higher, so that it never undoes heating. A guess. */
+/** In the mode auto, cooling aims this much higher, so that it never undoes heating. */
 const AUTO_GAP = 1.2;
 
 /**

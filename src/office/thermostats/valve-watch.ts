@@ -2,12 +2,12 @@ import { type Fault, fault } from "#base/problems/fault";
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { ValveRoom } from "./valve-shift.ts";
 
-/** A room is far from its target from here on, in °C. People and the sun warm it too. Guesses. */
+/** A room is far from its target from here on, in °C. People and the sun warm it too. */
 const FAR = { below: 2, above: 3 };
 /** Such a room has to come this many °C closer within this time. */
 const GAIN_MIN = 0.3;
 const STAY_MS_MAX = 2 * HOUR_MS;
-/** A valve that is this many °C warmer than its room sits on a warm radiator. A guess. */
+/** A valve that is this many °C warmer than its room sits on a warm radiator. */
 const RADIATOR_WARMTH = 2;
 
 type Side = "valve-room-cold" | "valve-room-warm";

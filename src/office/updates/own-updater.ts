@@ -16,9 +16,9 @@ import { type UpdaterStatus, updaterStatusSchema } from "./updater-status.ts";
 const RIPE_MS = 7 * DAY_MS;
 /** Each release of a quick series starts the wait again, but only up to this time in all. */
 const SERIES_MS_MAX = 21 * DAY_MS;
-/** A turn has to last this long, so that news of a start, a cut or a failure arrives. A guess. */
+/** A turn has to last this long, so that news of a start, a cut or a failure arrives. */
 const SETTLE_MS = MINUTE_MS;
-/** The updater has this long to take an order. A guess. */
+/** The updater has this long to take an order. */
 const ANSWER_MS = 10 * MINUTE_MS;
 /** The pause after an attempt that changed nothing, such as a failed download. */
 const RETRY_MS = HOUR_MS;

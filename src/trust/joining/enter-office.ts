@@ -26,7 +26,7 @@ export const JOIN_FILE = "join-code";
 /**
  * How long to look for an office before making one. On a network that was there before, DNS-SD
  * answers within a second. One that just appeared may need 30 s until it carries packets. Without
- * any, the wait is longer, because a cable or the Wi-Fi may follow. Guesses.
+ * any, the wait is longer, because a cable or the Wi-Fi may follow.
  */
 const LOOK_AROUND_MS = { old: 5 * SECOND_MS, new: 45 * SECOND_MS, none: 3 * MINUTE_MS };
 const POLL_MS = 100;
@@ -34,7 +34,7 @@ const POLL_MS = 100;
 const JOIN_MS_MAX = 40 * SECOND_MS;
 /** How long the command asks again after a refusal, as other members may decide otherwise. */
 const REFUSED_MS = SECOND_MS;
-/** The same for an unknown code, which may not have reached all members yet. A guess. */
+/** The same for an unknown code, which may not have reached all members yet. */
 const UNKNOWN_MS = 8 * SECOND_MS;
 /** `install.sh` looks for this beginning: it means that a person has to act. */
 const NEEDS_PERSON = "this Pi is in no office";

@@ -33,7 +33,7 @@ export interface Identity {
 }
 
 export const KEY_FILE = "identity.pem";
-/** How many public keys to cache. A guess: a large office. */
+/** How many public keys to cache. A large office. */
 const KEYS_MAX = 1_024;
 /** The DER header of an Ed25519 private key (RFC 8410). */
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");

@@ -8,7 +8,7 @@ import { setNewest } from "#base/set-newest";
 import type { Clock } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 
-/** Enough for a person who tries again, and for several Pis behind one router. A guess. */
+/** Enough for a person who tries again, and for several Pis behind one router. */
 export const DOWNLOADS_BURST_MAX = 10;
 const DOWNLOADS_PER_SECOND = 1 / 60;
 const CALLERS_MAX = 256;

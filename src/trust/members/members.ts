@@ -44,7 +44,7 @@ export type JoinRefusal = (typeof JOIN_REFUSALS)[number] | "busy";
 const REVIEW_MS = SECOND_MS;
 /**
  * How long the signatures of a former administrator go on counting for what they have decided here.
- * The owner signs them again, but her changes can arrive in any order. A guess.
+ * The owner signs them again, but her changes can arrive in any order.
  */
 export const DOUBT_MS = 30 * SECOND_MS;
 

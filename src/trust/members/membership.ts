@@ -12,7 +12,7 @@ import { type Ending, keeps } from "./ending.ts";
 import { tagOf } from "./join-code.ts";
 import { joinCodeTable, removedPis, revokedCodes } from "./tables.ts";
 
-/** How many checked credentials to cache. A guess: a large office. */
+/** How many checked credentials to cache. A large office. */
 const CHECKED_MAX = 1_024;
 
 /**

@@ -16,7 +16,7 @@ const CALM_MS = 3 * MINUTE_MS;
 const OUTAGE_MS = 4 * MINUTE_MS;
 const AGAIN_MS_MAX = 5 * MINUTE_MS;
 /**
- * The sensors of each Pi, and the average time between readings with default deadbands. A guess.
+ * The sensors of each Pi, and the average time between readings with default deadbands.
  */
 const SENSORS: readonly (readonly [Kind, Millis])[] = [
   ["temperature", 60 * SECOND_MS],

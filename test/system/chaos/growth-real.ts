@@ -5,7 +5,7 @@ import type { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";
 
 const NODES = 4;
-/** How often the last node is killed and restarted. A guess. */
+/** How often the last node is killed and restarted. */
 const CHURN_MS = 15_000;
 const PUSH_MS = 250;
 const LOOK_MS = 10_000;

@@ -20,7 +20,7 @@ import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
 
 const HOUR_MS = 3_600_000;
 const LOOK_HOURS = 6;
-/** Average time between readings, settings and restarts of each host. Guesses. */
+/** Average time between readings, settings and restarts of each host. */
 const READING_MS = 30_000;
 const SETTING_MS = 600_000;
 const RESTART_MS = 2 * HOUR_MS;

@@ -12,7 +12,7 @@ import type { FuzzTarget } from "./target.ts";
 export const INPUT_MS_MAX = 100;
 /** A slow input is tried again, because the machine may have been busy. */
 const SLOW_TRIES = 5;
-/** From the second try on CPU time counts, but an input that takes this long hangs. A guess. */
+/** From the second try on CPU time counts, but an input that takes this long hangs. */
 const HANG_MS = 10_000;
 /** After this many inputs, caches are full and memory should no longer grow. */
 const WARM_INPUTS = 200_000;

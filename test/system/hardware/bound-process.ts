@@ -1,7 +1,7 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 
-/** QEMU and a node need well under a second. A guess. */
+/** QEMU and a node need well under a second. */
 const END_MS_MAX = 5_000;
 
 export type BoundProcess = ChildProcessByStdio<null, Readable, Readable>;

@@ -17,7 +17,7 @@ const CONFIG = "/etc/watercooler/watercooler.yaml";
 const EXPOSURE_MAX = 2;
 /** Shorter than the normal minute, to save time. */
 const WATCHDOG_S = 20;
-/** How many writes to wait for before the power cut. A guess. */
+/** How many writes to wait for before the power cut. */
 const WRITTEN_MIN = 20;
 const SENSORS = [
   { id: "box", platform: "push", name: "box" },

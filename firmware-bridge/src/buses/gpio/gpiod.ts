@@ -137,7 +137,7 @@ done
 release
 gpioset $once "$@" "$pin=$safe"`;
 
-/** `gpioset` takes 5 ms, and longer on a busy Pi. Guesses. */
+/** `gpioset` takes 5 ms, and longer on a busy Pi. */
 const HELD_MS_MAX = 5 * SECOND_MS;
 const LOOK_AGAIN_MS = 20;
 

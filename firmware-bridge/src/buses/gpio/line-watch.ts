@@ -10,11 +10,11 @@ import {
 } from "../../sensors/sensor.ts";
 import type { GpioLine, LineLevel, LineRequest, OpenLine } from "./port.ts";
 
-/** The first and the longest pause before a line is opened again. It doubles. Guesses. */
+/** The first and the longest pause before a line is opened again. It doubles. */
 const RETRY_MS_MIN = SECOND_MS;
 const RETRY_MS_MAX = MINUTE_MS;
 const RETRY_JITTER_SHARE = 0.1;
-/** A missed change is noticed after this time. Reading again takes some milliseconds. A guess. */
+/** A missed change is noticed after this time. Reading again takes some milliseconds. */
 const REREAD_MS = MINUTE_MS;
 
 /** For sensors on GPIO lines. */

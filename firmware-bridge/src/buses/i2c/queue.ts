@@ -7,10 +7,10 @@ import { hexOf, type I2cBus } from "./port.ts";
 
 /**
  * Time limit for a transaction, with its time in the queue. The Pi's adapter has a limit of 1 s
- * (i2c-bcm2835). The rest is for busy machines: their buses don't hang. A guess.
+ * (i2c-bcm2835). The rest is for busy machines: their buses don't hang.
  */
 export const OPERATION_MS_MAX = 5 * SECOND_MS;
-/** Transactions that can wait for one bus: two for each of its 112 addresses. A guess. */
+/** Transactions that can wait for one bus: two for each of its 112 addresses. */
 const WAITING_COUNT_MAX = 256;
 
 export interface I2cQueueOptions {

@@ -21,7 +21,7 @@ const RATE_860_SPS = 0b111 << 5;
 const CONVERSION_MS: Millis = 9;
 const READY_POLLS_MAX = 5;
 const COUNTS = 32_768;
-/** Fewer samples say nothing about loudness. A guess. */
+/** Fewer samples say nothing about loudness. */
 const SAMPLES_COUNT_MIN = 16;
 const SAMPLES_COUNT_MAX = 4_096;
 /** Digital silence: 20 log10 of it is -120 dB, the end of the range. */

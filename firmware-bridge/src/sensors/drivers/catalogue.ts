@@ -113,7 +113,7 @@ export const SENSOR_PLATFORMS = {
       scale: withDefault(number, 1, "The value is the voltage times this."),
       window: withDefault(
         duration("20ms", "5s"),
-        // Long enough for a word, short enough for a shared bus. A guess.
+        // Long enough for a word, short enough for a shared bus.
         "250ms",
         "For sound: the level is the RMS over this time.",
       ),

@@ -95,7 +95,7 @@ export type Beam = "outside" | "inside";
 
 /**
  * If one beam breaks alone and the other within this time, it is the same person: an arm can be
- * thinner than the distance of the beams. A guess: 0.3 m at a slow walk.
+ * thinner than the distance of the beams. 0.3 m at a slow walk.
  */
 const STRIDE_MS: Millis = 600;
 

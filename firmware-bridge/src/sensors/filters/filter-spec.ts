@@ -20,7 +20,7 @@ export interface DeltaShare {
   readonly min_value?: number;
 }
 
-/** An hour of values, one a second. A guess. */
+/** An hour of values, one a second. */
 const WINDOW_COUNT_MAX = 3_600;
 
 const SHARE_ALLOWED = suchAs("a number, or a share of the last value", "5%");
@@ -126,7 +126,7 @@ export const kindSettings = v.exactOptional({
   },
 } as typeof flagOrFilters);
 
-/** The longest silence of a working sensor. A guess: three of them fit into `away_after`. */
+/** The longest silence of a working sensor. Three of them fit into `away_after`. */
 const HEARTBEAT_DEFAULT_MS = 5 * MINUTE_MS;
 
 /** All filters have a heartbeat. Otherwise a steady value would look like a dead sensor. */

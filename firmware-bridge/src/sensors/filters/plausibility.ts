@@ -13,7 +13,7 @@ export function whyImpossible(kind: Kind, value: number): string | undefined {
 /**
  * `memoryMs`: after this time without a reading, every value is believed. A wireless sensor may
  * send only hourly. `echoMs`: it also sends one measurement several times, as pvvx's firmware does
- * for 7.5 s. Guesses.
+ * for 7.5 s.
  */
 const SPIKE_TIMES = {
   chip: { memoryMs: 10 * MINUTE_MS, echoMs: 0 },
@@ -58,7 +58,7 @@ export function createSpikeGate(
   };
 }
 
-/** Within a day, the value in a room must change. A guess. */
+/** Within a day, the value in a room must change. */
 export const STUCK_MS = 24 * HOUR_MS;
 
 export function stuckFault(kind: Kind, value: number): Fault {

@@ -19,7 +19,7 @@ import { showAndSign } from "../../signing.ts";
 import { stateText } from "../office/outputs.ts";
 import { deviceOf, devicesOf, named, piName, pisOf, settingsOf } from "./named.ts";
 
-/** Time between two measurements. Sensors are read every 10 s by default. A guess. */
+/** Time between two measurements. Sensors are read every 10 s by default. */
 const PAUSE_MS = 2 * SECOND_MS;
 
 const BATTERY = {

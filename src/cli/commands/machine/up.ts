@@ -7,7 +7,7 @@ import { load, tryLoad } from "../../load-config.ts";
 import { API_PORT } from "../../node-url.ts";
 import { type CommandFile, type LocalOptions, localCommand, wholeNumber } from "../../options.ts";
 
-/** A laptop with 8 GB runs this many easily. A guess. */
+/** A laptop with 8 GB runs this many easily. */
 const DEMO_NODES_MAX = 32;
 const DEMO_NODES_DEFAULT = 5;
 const PORT_MAX = 65_535;

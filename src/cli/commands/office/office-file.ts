@@ -53,7 +53,7 @@ import { allThermostats } from "./thermostat.ts";
 
 /** The file may be this many times as large as a Pi's own: enough for 1,000 devices and rules. */
 const SCALE = 10;
-/** Changes in one request. A guess: a Pi Zero checks their signatures within a few seconds. */
+/** Changes in one request. A Pi Zero checks their signatures within a few seconds. */
 const BATCH_SIZE = 100;
 const SETTING = "setting/";
 

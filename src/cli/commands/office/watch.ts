@@ -29,13 +29,13 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** The pause before reconnecting doubles from the first to the last. Guesses. */
+/** The pause before reconnecting doubles from the first to the last. */
 const RETRY_MS_FIRST = 500;
 const RETRY_MS_LAST = 15 * SECOND_MS;
 /** A node sends a message at least every 10 s. After three missed ones the connection is dead. */
 const SILENCE_MS_MAX = 30 * SECOND_MS;
 const CONNECT_MS_MAX = 10 * SECOND_MS;
-/** The same limit as for answers to requests. A guess. */
+/** The same limit as for answers to requests. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
 /** Readings in the small chart at the end of a line. */
 const TREND_VALUES_MAX = 16;

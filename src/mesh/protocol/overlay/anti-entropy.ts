@@ -10,7 +10,7 @@ import { ROWS_MAX } from "./parameters.ts";
 
 /**
  * Shortest pause between two requests, also to different peers. A node that asks all its neighbours
- * at once gets each missing entry five times. A guess: a busy Pi answers within this time.
+ * at once gets each missing entry five times. A busy Pi answers within this time.
  */
 const REQUEST_MS_MIN = 500;
 /**

@@ -25,16 +25,16 @@ const CHECKED_COST = 16;
 const KNOWN_COST = 1;
 /** Work for one origin before the next one is processed. */
 const QUEUE_COST_MAX = BATCH_COST_MAX / 4;
-/** Queued bytes of one origin. Anti-entropy fetches the rest later. A guess: four full frames. */
+/** Queued bytes of one origin. Anti-entropy fetches the rest later. Four full frames. */
 const QUEUE_BYTES_MAX = 1024 * 1024;
 /**
  * The weight of all queued entries. Unknown and surplus origins have their own bound, so that they
- * can't crowd out the members. Guesses.
+ * can't crowd out the members.
  */
 const QUEUED_WEIGHT_MAX = { members: 8 * 1024 * 1024, others: 2 * 1024 * 1024 };
 /** A member with an empty queue may always send this much: a few readings or changes. */
 const SMALL_WEIGHT_MAX = 16 * 1024;
-/** Number of queues. Further origins share one, because a peer can invent origins. A guess. */
+/** Number of queues. Further origins share one, because a peer can invent origins. */
 const QUEUES_MAX = 1_024;
 const SHARED_QUEUE = "shared";
 
@@ -299,14 +299,14 @@ export class EntryIntake {
 
 /**
  * Limits for one origin: entries and bytes per second. The burst is everything an origin may have,
- * because a new node or a new incarnation sends it at once. Guesses: 40 sensors with five values
+ * because a new node or a new incarnation sends it at once. 40 sensors with five values
  * per second each. A Pi Zero checks about 1,500 signatures per second.
  */
 export const ORIGIN_ENTRIES_PER_SECOND = 200;
 const ORIGIN_ENTRIES_BURST = ENTRIES_PER_ORIGIN_MAX;
 const ORIGIN_BYTES_PER_SECOND = 64 * 1024;
 const ORIGIN_BYTES_BURST = ORIGIN_BYTES_MAX;
-/** Limit for entries of all unknown origins together. A guess: 200 Pis that start at once. */
+/** Limit for entries of all unknown origins together. 200 Pis that start at once. */
 const UNKNOWN_ORIGINS_PER_SECOND = 50;
 const UNKNOWN_ORIGINS_BURST = 1_024;
 /** Cost of an entry that exceeds the origin's storage limits, in entries. Measured. */

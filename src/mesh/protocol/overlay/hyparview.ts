@@ -19,14 +19,14 @@ interface Request {
 }
 
 /**
- * Evictions that the requests of others may cause: this many at once, then one a second. A guess.
+ * Evictions that the requests of others may cause: this many at once, then one a second.
  */
 const FORCED_EVICTIONS_MAX = 10;
 
 /** A round of pings may be early or late by this share, so that it falls on the maintenance. */
 const LEEWAY = 0.1;
 
-/** After this many failed probes the pause between probes has doubled: five minutes. A guess. */
+/** After this many failed probes the pause between probes has doubled: five minutes. */
 const PROBES_TO_DOUBLE = 75;
 
 /**

@@ -45,7 +45,7 @@ export const DEFAULT_PARAMETERS: OverlayParameters = {
   passiveMax: 30,
   // Deviation: a node that was evicted looks for a new neighbour at once.
   activeMin: 5,
-  // A guess: five floors of Pis, and the Pis they replaced.
+  // Five floors of Pis, and the Pis they replaced.
   addressBookMax: 1_024,
   activeWalkLength: 6,
   passiveWalkLength: 3,
@@ -54,16 +54,16 @@ export const DEFAULT_PARAMETERS: OverlayParameters = {
   // Not given in the paper; Partisan and barrel_p2p use 10 s and a walk of 6.
   shuffleMs: 10 * SECOND_MS,
   shuffleTtl: 6,
-  // A guess. Most shuffles and requests cost two nodes a TLS handshake.
+  // Most shuffles and requests cost two nodes a TLS handshake.
   quietMsMax: 5 * MINUTE_MS,
   // A half-open link is detected within silentMs + pingMs.
   pingMs: 2 * SECOND_MS,
   silentMs: 6 * SECOND_MS,
-  // A guess: for this long, only one side of a working link may have it in its active view.
+  // For this long, only one side of a working link may have it in its active view.
   pingAnywayMs: 10 * SECOND_MS,
   // A TLS handshake on a Pi Zero 2 W takes about 50 ms. The rest is a guess for bad Wi-Fi.
   requestMs: 6 * SECOND_MS,
-  // Guesses: a peer is tried again 1 s after a failure, then after 2, 4 ... 60 s.
+  // A peer is tried again 1 s after a failure, then after 2, 4 ... 60 s.
   retryMs: 1 * SECOND_MS,
   retryMsMax: 60 * SECOND_MS,
   maintenanceMs: 1 * SECOND_MS,
@@ -87,7 +87,7 @@ export const DEFAULT_PARAMETERS: OverlayParameters = {
   pruneAfter: 5,
   // Measured in the simulator: without this, 32 nodes that started at once pruned every tree link.
   pruneMs: 400,
-  // A guess. The broadcast delivers nearly everything, so this can be rare.
+  // The broadcast delivers nearly everything, so this can be rare.
   syncMs: 10 * SECOND_MS,
   syncBytesMax: 128 * 1024,
 };
@@ -103,5 +103,5 @@ export const ANNOUNCEMENTS_MAX = 512;
 /** Origins in one version vector. */
 export const ROWS_MAX = 3_000;
 export const DELTA_ENTRIES_MAX = 2_048;
-/** One reply about past readings. Small, so that it does not delay other messages. A guess. */
+/** One reply about past readings. Small, so that it does not delay other messages. */
 export const HISTORY_BYTES_MAX = 64 * 1024;

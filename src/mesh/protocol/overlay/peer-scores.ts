@@ -6,7 +6,7 @@ import { TokenBucket } from "#base/token-bucket";
 /** Behaviour of a peer that a correct node never shows, except for a rare "excess". */
 export type Misbehaviour = "forged" | "malformed" | "oversize" | "excess";
 
-/** Penalty points. Guesses. */
+/** Penalty points. */
 const POINTS: Readonly<Record<Misbehaviour, number>> = {
   forged: 20,
   oversize: 50,

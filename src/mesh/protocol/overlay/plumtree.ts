@@ -6,18 +6,18 @@ import type { OverlayEffect } from "./effects.ts";
 import type { BroadcastEntry, EntryAnnouncement } from "./messages.ts";
 import { ANNOUNCEMENTS_MAX, BROADCASTS_MAX, type OverlayParameters } from "./parameters.ts";
 
-/** How many recent entries a GRAFT can ask for. A guess: a busy minute. */
+/** How many recent entries a GRAFT can ask for. A busy minute. */
 const RECENT_MAX = 4_096;
 /** Missing entries tracked at once. Anti-entropy fetches the others. */
 const MISSING_MAX = 2_048;
-/** Limit for one peer, so that false announcements do not block those of others. A guess. */
+/** Limit for one peer, so that false announcements do not block those of others. */
 const MISSING_PER_PEER_MAX = 512;
 /** The hop count stops here. */
 const ROUND_MAX = 255;
 
-/** The measured lag halves in this time if no entry is late. A guess. */
+/** The measured lag halves in this time if no entry is late. */
 const LAG_HALF_MS = 20 * SECOND_MS;
-/** Longest wait for an announced entry before a GRAFT. A guess. */
+/** Longest wait for an announced entry before a GRAFT. */
 const GRAFT_DELAY_MS_MAX = 1_500;
 
 interface Missing {
@@ -271,7 +271,7 @@ function broadcastId(origin: NodeId, dot: Dot): string {
   return `${origin} ${dot.incarnation} ${dot.seq}`;
 }
 
-/** Batches that keep the short pause after `settleMs`, however late they come. A guess. */
+/** Batches that keep the short pause after `settleMs`, however late they come. */
 const TRIAL_BATCHES = 5;
 
 interface QueuedAnnouncement {

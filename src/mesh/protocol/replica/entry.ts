@@ -54,7 +54,7 @@ export function compareWrites(
   return compareDots(writeOf(left), writeOf(right)) || compareDots(left.dot, right.dot);
 }
 
-/** Longest key and value in bytes. Guesses: two names, and a small document. */
+/** Longest key and value in bytes. Two names, and a small document. */
 export const KEY_BYTES_MAX = 160;
 export const VALUE_BYTES_MAX = 8 * 1024;
 export const SIGNATURE_BYTES = 64;

@@ -6,7 +6,7 @@ export interface Interval {
   readonly last: number;
 }
 
-/** With more intervals, the highest are dropped, and anti-entropy fetches them again. A guess. */
+/** With more intervals, the highest are dropped, and anti-entropy fetches them again. */
 const INTERVALS_MAX = 64;
 
 /**
@@ -79,7 +79,7 @@ export interface WriteRange extends Interval {
 
 /**
  * With more ranges, the lowest incarnations are rounded up: all writes up to there count as merged.
- * Only a clone that is this many restarts behind could lose writes. A guess: 0.5 KiB.
+ * Only a clone that is this many restarts behind could lose writes. 0.5 KiB.
  */
 export const MERGED_RANGES_MAX = 32;
 

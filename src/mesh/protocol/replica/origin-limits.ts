@@ -1,16 +1,16 @@
 import type { Entry } from "./entry.ts";
 import { INCARNATION_KEY } from "./incarnation-start.ts";
 
-/** Keys of one origin. A guess: one Pi sees every device of a large office. */
+/** Keys of one origin. One Pi sees every device of a large office. */
 export const ENTRIES_PER_ORIGIN_MAX = 4_096;
-/** Size of its entries, including signatures. A guess: half a KiB per key. */
+/** Size of its entries, including signatures. Half a KiB per key. */
 export const ORIGIN_BYTES_MAX = 2 * 1024 * 1024;
 
 /**
  * The parts of these limits that a node may fill: with what it measures; with what links and
  * visitors set; with what administrators set; with their removals and revocations; and with the
  * owner's. So none of them can use up the space of the next, and what was stored can always be
- * taken back. A guess.
+ * taken back.
  */
 export const SHARES = {
   measured: 0.75,

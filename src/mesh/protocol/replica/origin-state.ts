@@ -20,14 +20,14 @@ import {
   weightOf,
 } from "./origin-limits.ts";
 
-/** Incarnations of one origin tracked at once. A guess: a Pi restarts many times while offline. */
+/** Incarnations of one origin tracked at once. A Pi restarts many times while offline. */
 const INCARNATIONS_MAX = 8;
 /**
  * An incarnation whose first entries are not all here is merged once this many newer ones exist.
  * Entries can be lost for good: replaced before they spread, or gone with a killed process.
  */
 const NEWER_MAX = 2;
-/** Ranges of known entries for each merged incarnation. A guess: gaps are rare. */
+/** Ranges of known entries for each merged incarnation. Gaps are rare. */
 const RANGES_MAX = MERGED_RANGES_MAX / INCARNATIONS_MAX;
 
 interface IncarnationState {

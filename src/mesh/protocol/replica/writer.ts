@@ -16,7 +16,7 @@ import { MergedWrites } from "./merged-writes.ts";
 import type { HeldEntry, OriginState } from "./origin-state.ts";
 import type { Replica } from "./replica.ts";
 
-/** With more deleted keys than this, a new incarnation begins without them. A guess. */
+/** With more deleted keys than this, a new incarnation begins without them. */
 export const DELETED_KEYS_MAX = 64;
 
 export interface WriterOptions {

@@ -16,7 +16,7 @@ import type { Answering, Lines, SentenceName } from "./phrasing.ts";
 import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
 import { freshReadings, kindInRoom, readingOf, sorted, unratedLine } from "./readings.ts";
 
-/** An answer mentions that the history lacks more than this share of the time. A guess. */
+/** An answer mentions that the history lacks more than this share of the time. */
 const LATE_SHARE = 0.1;
 
 /** The report has decided these, by the limits and the working hours of that time. */

@@ -7,9 +7,9 @@ import type { Names } from "./names.ts";
 import { is, type Tag, type Term } from "./sentence.ts";
 import { corrected } from "./spelling.ts";
 
-/** With more unknown words, a question is not searched for misspelt ones. A guess. */
+/** With more unknown words, a question is not searched for misspelt ones. */
 const UNKNOWN_MAX = 6;
-/** Rooms have at most this many misspelt or shortened words. A guess. */
+/** Rooms have at most this many misspelt or shortened words. */
 const UNCLEAR_WORDS_MAX = 3;
 
 /** With "shortNamesFirst", "meeting" is rather a room than a word. */

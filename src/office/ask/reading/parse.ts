@@ -12,7 +12,7 @@ import { is, Sentence, type Term } from "./sentence.ts";
 import { readWrite } from "./templates.ts";
 import { readTime } from "./time.ts";
 
-/** Longer questions are not read. A guess: three lines of chat. */
+/** Longer questions are not read. Three lines of chat. */
 export const QUESTION_LENGTH_MAX = 240;
 const SUGGESTIONS_MAX = 3;
 

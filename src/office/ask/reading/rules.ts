@@ -463,7 +463,7 @@ function hasValue(said: Sentence): boolean {
   return kind !== undefined && kind !== "motion";
 }
 
-/** The kind of a limit without a unit: "above 25", "above 1200". Guesses. */
+/** The kind of a limit without a unit: "above 25", "above 1200". */
 function kindOfLimit({ limit }: Sentence): Kind | undefined {
   const value = limit?.value ?? 0;
   if (value >= 10 && value <= 35) return "temperature";

@@ -1,6 +1,6 @@
 import { editDistance } from "#base/text/edits";
 
-/** Words of this length can have one typo, longer ones two. Guesses. */
+/** Words of this length can have one typo, longer ones two. */
 const TYPO_LENGTH_MIN = 5;
 const TWO_TYPOS_LENGTH_MIN = 8;
 const KEYS = ["qwertyuiop", "asdfghjkl", "zxcvbnm"] as const;

@@ -22,9 +22,9 @@ const PARTS: Readonly<Partial<Record<TimeWord, readonly [from: number, to: numbe
 };
 const DAYS: readonly TimeWord[] = ["today", "yesterday", "dayBefore", ...WEEKDAYS];
 const WEEKS: readonly TimeWord[] = ["thisWeek", "lastWeek", "weekend"];
-/** Nobody asks about an earlier hour without "am": "at 6" is in the evening. A guess. */
+/** Nobody asks about an earlier hour without "am": "at 6" is in the evening. */
 const EARLIEST_HOUR = 7;
-/** "At 21" is a temperature, "at 14" a time. A guess. */
+/** "At 21" is a temperature, "at 14" a time. */
 const WARM = 19;
 const NOON = 12;
 

@@ -12,7 +12,7 @@ import type { Booking, BookingsQuery } from "./messages.ts";
 
 /** Enough for a rule that has repeated each day for 80 years, or each hour for three. */
 const STEPS_MAX = 60_000;
-/** The library counts out an interval day by day, and may need long to start a rule. Guesses. */
+/** The library counts out an interval day by day, and may need long to start a rule. */
 const INTERVAL_MAX = 100_000;
 const RULES_MAX = 4;
 /** The name of a calendar is among its first lines. */

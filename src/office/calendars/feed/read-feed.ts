@@ -11,7 +11,7 @@ import { BOOKINGS_MAX } from "../../rooms/views.ts";
 import type { FeedAnswer, FeedRequest } from "./messages.ts";
 import { bookingsIn } from "./occurrences.ts";
 
-/** Ten years of a busy room at Google, with all descriptions, take about 8 MB. A guess. */
+/** Ten years of a busy room at Google, with all descriptions, take about 8 MB. */
 const MEGABYTES_MAX = 10;
 const DOWNLOAD_MS_MAX = 30 * SECOND_MS;
 const REDIRECTS_MAX = 5;

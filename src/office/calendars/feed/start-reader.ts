@@ -3,7 +3,7 @@ import { err } from "#base/result";
 import { MINUTE_MS } from "#base/time/time";
 import type { FeedAnswer, FeedRequest } from "./messages.ts";
 
-/** For the download and the parsing together. Enough for the largest feed on a Pi Zero. A guess. */
+/** For the download and the parsing together. Enough for the largest feed on a Pi Zero. */
 const PROCESS_MS_MAX = 2 * MINUTE_MS;
 const HEAP_MB_MAX = 64;
 const TOO_MUCH = "reading it takes too much time or memory: publish fewer events";

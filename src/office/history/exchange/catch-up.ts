@@ -20,12 +20,12 @@ import type { SegmentServer } from "./segment-server.ts";
 
 /** How many peers to ask for a span before waiting. */
 const PEERS_TRIED_MAX = 4;
-/** A span that no peer has is requested again after 4 s, then 8 s, up to an hour. Guesses. */
+/** A span that no peer has is requested again after 4 s, then 8 s, up to an hour. */
 const RETRY_MS_MIN = 4 * SECOND_MS;
 const RETRY_MS_MAX = 60 * MINUTE_MS;
 /** After this delay, roll-ups no longer wait for the span: maybe no peer has it. */
 const GIVEN_UP_MS = 8 * MINUTE_MS;
-/** The repairs of other origins wait this long for those of one, which may never end. A guess. */
+/** The repairs of other origins wait this long for those of one, which may never end. */
 const TURN_MS_MAX = MINUTE_MS;
 /** How many neighbours to ask before peers that need a new connection. */
 const NEIGHBOURS_FIRST = 2;

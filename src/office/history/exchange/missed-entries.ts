@@ -2,7 +2,7 @@ import type { NodeId } from "#base/id";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { Dot, Entry } from "#mesh/protocol/replica/entry";
 
-/** A missing entry may still arrive within this time. A guess: anti-entropy takes as long. */
+/** A missing entry may still arrive within this time. Anti-entropy takes as long. */
 const LATE_MS_MAX = 8 * SECOND_MS;
 
 interface Received {

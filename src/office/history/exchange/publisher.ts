@@ -14,7 +14,7 @@ import type { SegmentServer } from "./segment-server.ts";
  */
 export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 32, hour: 75 };
 
-/** Further spans of a tier wait for the next `publish`, because each reads all series. A guess. */
+/** Further spans of a tier wait for the next `publish`, because each reads all series. */
 const SPANS_AT_ONCE = 8;
 
 /** A span that its origin has closed, with the hash of its manifest. */

@@ -11,13 +11,13 @@ import {
 } from "./messages.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
-/** How long to wait for a reply. A guess: a Pi under load. */
+/** How long to wait for a reply. A Pi under load. */
 const REPLY_MS_MAX = 5 * SECOND_MS;
-/** Limits the requests of each peer. Guesses. */
+/** Limits the requests of each peer. */
 const REQUEST_BURST = 64;
 const REQUESTS_PER_SECOND = 16;
 const PEERS_MAX = 1_024;
-/** Replies to read from one peer for one thing, 60 kB each. A guess. */
+/** Replies to read from one peer for one thing, 60 kB each. */
 export const PAGES_MAX = 32;
 
 export type SpanRequest = Omit<HistoryRequest, "type" | "nonce">;

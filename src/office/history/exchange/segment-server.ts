@@ -12,7 +12,7 @@ import { type HistoryReply, type HistoryRequest, REPLY_BYTES_MAX } from "./messa
 /** How far back to send unsealed hours of one series, counted from the newest one. */
 const UNSEALED_MS_MAX = 48 * PLANS.raw.spanMs;
 
-/** Peers fetch this many spans at the same time. A guess. */
+/** Peers fetch this many spans at the same time. */
 const LISTED_SPANS_MAX = 8;
 
 export class SegmentServer {

@@ -37,7 +37,7 @@ export function packSegment(segment: Segment): PackedSegment {
 }
 
 const FORMAT = 1;
-/** One reading per second for an hour. Of faster sensors, some readings are dropped. A guess. */
+/** One reading per second for an hour. Of faster sensors, some readings are dropped. */
 export const BUCKETS_MAX = 3_600;
 /** Maximum size of a segment. Allows 12 bytes for each bucket (measured: 3 to 8). */
 export const SEGMENT_BYTES_MAX = 48 * 1024;

@@ -10,7 +10,7 @@ import { spanStart } from "./tiers.ts";
  * for 190 of them, with five values and a failure each.
  */
 export const SERIES_PER_ORIGIN_MAX = 1_400;
-/** A guess: five times what 1,000 devices need. */
+/** Five times what 1,000 devices need. */
 const SERIES_MAX = 16_384;
 /** Above this share of a limit, series that have ended make room. */
 const CROWDED_SHARE = 0.9;

@@ -1,7 +1,7 @@
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** Waiting hints. A flood pushes the oldest out, and the sweep finds their hosts. A guess. */
+/** Waiting hints. A flood pushes the oldest out, and the sweep finds their hosts. */
 const WAITING_MAX = 32;
 /** A phone repeats its first mDNS packets for some seconds, and may sleep through a probe. */
 const PAUSE_MS = 5 * SECOND_MS;

@@ -13,7 +13,7 @@ const OTHER_LAG_MS = HOUR_MS;
 /** Reports that only update times: enough for 1,000 hosts, 50 of them registered. */
 const UPDATES_PER_SECOND = 0.5;
 const UPDATES_BURST = 15;
-/** News of hosts that are not registered. A stranger can make up any number of them. A guess. */
+/** News of hosts that are not registered. A stranger can make up any number of them. */
 const NEWS_PER_SECOND = 1;
 const NEWS_BURST = 2 * HOSTS_MAX;
 

@@ -20,9 +20,9 @@ import { type SearchRules, STEP_MS, SubnetSearch } from "./subnet-search.ts";
 const CHOOSE_MS = 5 * SECOND_MS;
 /** Reading the neighbour table starts a process, so most answers wait to be read together. */
 const READ_MS = { soon: 2 * SECOND_MS, later: 8 * SECOND_MS, none: Infinity };
-/** Limits what requests can cause. A guess. */
+/** Limits what requests can cause. */
 const READ_MS_MIN = SECOND_MS;
-/** After a power cut, a Pi gives the others this long to appear before it searches. A guess. */
+/** After a power cut, a Pi gives the others this long to appear before it searches. */
 const CONTACT_MS_MAX = 45 * SECOND_MS;
 /** The office's time is accurate to a minute or two, so a clock within this of it is better. */
 const CLOCK_SLACK_MS = 10 * MINUTE_MS;

@@ -7,13 +7,13 @@ import { HOST_IPS_MAX, type HostRecord } from "../tables.ts";
 const MISSES_UNTIL_GONE = 2;
 /** A phone answers for about this long between two naps. Rarer probes can miss it. */
 export const AWAKE_MS = 30 * SECOND_MS;
-/** A Pi that can't ask waits this long for a sign that ends a doubt. A guess. */
+/** A Pi that can't ask waits this long for a sign that ends a doubt. */
 const DOUBT_MS = 2 * MINUTE_MS;
 /** A host can change its address, but not twice within the time of a doubt. */
 const ADDRESSES_OF_SEVERAL = 3;
 /** How long a MAC counts as shared after the last sign, for repeaters with one phone at night. */
 const SHARED_MS = DAY_MS;
-/** An address without proof for this long goes, if its host answers at another one. A guess. */
+/** An address without proof for this long goes, if its host answers at another one. */
 const UNUSED_MS = HOUR_MS;
 
 /** Addresses that routers use together: VRRP and CARP (RFC 9568), HSRP, GLBP. */

@@ -8,7 +8,7 @@ import type { KnownHosts } from "./known-hosts.ts";
 /** A Pi that was not found after this many probes is in another network. */
 const TRIES = 2;
 const TRY_MS = 6 * SECOND_MS;
-/** After this time it is asked again, in case the probes were lost. A guess. */
+/** After this time it is asked again, in case the probes were lost. */
 const VERDICT_MS = 10 * MINUTE_MS;
 
 const ABLE_ROLES: readonly SubnetMember["role"][] = ["ready", "searching", "deaf"];

@@ -22,7 +22,7 @@ import { Sweep } from "./sweep.ts";
 export const STEP_MS = SECOND_MS;
 /** The limit of the first sweep is 10 addresses a second, with those that other Pis ask. */
 const PROBES_PER_STEP_MAX = 9;
-/** Pis that start together learn of each other in this time, so only one begins. A guess. */
+/** Pis that start together learn of each other in this time, so only one begins. */
 const SETTLE_MS = 10 * SECOND_MS;
 /** A hint adds nothing about an address with proof of this age. */
 const FRESH_MS = MINUTE_MS;

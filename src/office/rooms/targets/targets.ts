@@ -11,7 +11,7 @@ import { targetViews } from "./stored-targets.ts";
 import { ThermostatChoices } from "./thermostat-choices.ts";
 import { usualTargets } from "./usual-targets.ts";
 
-/** Changes of one person within this time are undone together. A guess. */
+/** Changes of one person within this time are undone together. */
 const UNDO_TOGETHER_MS = 10 * MINUTE_MS;
 
 /** Reads the targets of rooms, and sets them for visitors. */

@@ -44,7 +44,7 @@ const ROUND_MS = 10 * SECOND_MS;
 const STEP_MS = { event: 250, slow: ROUND_MS + 2 * SECOND_MS };
 /** An unchanged value is written again after this time. Motion fades, so it counts as slow. */
 const REPEAT_MS = { event: 5 * MINUTE_MS, slow: MINUTE_MS };
-/** After a power cut, all Pis have marked their old values within this time. A guess. */
+/** After a power cut, all Pis have marked their old values within this time. */
 const START_MS = MINUTE_MS;
 
 /** A reading, and when it was heard or repeated. Times are monotonic. */

@@ -67,7 +67,7 @@ const FAMILIES: readonly Family[] = [
   },
 ];
 
-/** All web servers of the LAN answer each query, so queries are rare. Guesses. */
+/** All web servers of the LAN answer each query, so queries are rare. */
 const QUERY_MS = { looking: 15 * SECOND_MS, idle: 5 * MINUTE_MS };
 /** Probes in one round. A stranger can announce any number of devices. */
 const PROBES_MAX = 32;

@@ -11,7 +11,7 @@ import type { Timing } from "./timing.ts";
 /** Our own message types, for messages between nodes. */
 export const LINK_TYPES = { open: "link_open", opened: "link_opened", frames: "link_frames" };
 
-/** How long a dial waits for its answer. More than ten round trips of 200 ms. A guess. */
+/** How long a dial waits for its answer. More than ten round trips of 200 ms. */
 const DIAL_TIMEOUT_MS: Millis = 3 * SECOND_MS;
 /** Upper limit for the random numbers that identify links. */
 const LINK_NUMBERS = 2 ** 48;
