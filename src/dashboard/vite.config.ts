@@ -58,7 +58,10 @@ export default defineConfig({
             // As a part of the main file, it would run only after the files that this imports.
             { name: "old-browser", test: /old-browser/ },
             // One request fetches all catalogues of a language.
-            { name: (path) => /src\/locales\/(?!en\/)([^/]+)\/(?!advice)/.exec(path)?.[1] ?? null },
+            {
+              debugName: "catalogues",
+              name: (path) => /src\/locales\/(?!en\/)([^/]+)\/(?!advice)/.exec(path)?.[1] ?? null,
+            },
           ],
         },
       },
