@@ -1,7 +1,8 @@
 import { subscribe } from "node:diagnostics_channel";
-import { type ClientRequest, ServerResponse } from "node:http";
+import { ServerResponse } from "node:http";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
+import type { DiagnosticsChannel } from "undici";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
@@ -63,12 +64,7 @@ export class WeekTime {
       this.setHeader("Date", new Date(Date.now()).toUTCString());
       return real.head.apply(this, all);
     } as typeof real.head;
-    subscribe("http.client.request.start", (message) => {
-      const { request } = message as { request: ClientRequest };
-      if (request.getHeader("user-agent") !== "watercooler") return;
-      this.open.add(request);
-      request.once("close", () => this.open.delete(request));
-    });
+    this.watchRequests();
     void this.tick();
     context.after(() => {
       Date.now = real.now;
@@ -89,6 +85,23 @@ export class WeekTime {
   /** Skips hours in which no Pi or cable fails. New alerts wait for the next `pass`. */
   skipTo(moment: Moment): Promise<void> {
     return this.leap(msOf(moment), this.leapMs);
+  }
+
+  /** A leap during a request to the plug or the channel would make its answer too late. */
+  private watchRequests(): void {
+    const requestOf = (message: unknown) =>
+      (message as DiagnosticsChannel.RequestCreateMessage).request;
+
+    subscribe("undici:request:create", (message) => {
+      const request = requestOf(message);
+      if (request.headers.includes("watercooler")) this.open.add(request);
+    });
+    for (const end of ["trailers", "error"]) {
+      subscribe(`undici:request:${end}`, (message) => {
+        // The Pi gets the answer only after it has closed the connection.
+        if (this.open.delete(requestOf(message))) this.traffic++;
+      });
+    }
   }
 
   private async leap(untilMs: Millis, leapMs: () => Millis): Promise<void> {
