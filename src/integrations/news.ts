@@ -16,6 +16,8 @@ const UNKNOWN_MS = 12 * HOUR_MS;
 const REPORT_MS = 8 * HOUR_MS;
 /** The number of reports to remember, in case the clocks jump back. */
 const REPORTS_MAX = 8;
+/** From this day on, too little of the week is left for a report. Monday is 0. */
+const SATURDAY = 5;
 
 /** Measures for how long conditions have been true. A gap of up to a minute does not count. */
 export class Conditions {
@@ -80,12 +82,15 @@ export function reportNews(context: IntegrationContext): NewsSource {
     if (wallMs < CLOCK_SET_S * SECOND_MS) return undefined;
     const localMs = localDate(office.zone(), wallMs).getTime();
     const { weekday, minute } = localTime("UTC", localMs);
-    const monday = localTime("UTC", localMs - weekday * DAY_MS).date;
+    const dateOf = (day: number) => localTime("UTC", localMs + (day - weekday) * DAY_MS).date;
+    const monday = dateOf(0);
     // The other Pis may be cut off and not dead. They have a day to come back with their record.
     const dueMs = REPORT_MS + (nodes.isInSmallerPart() ? DAY_MS : 0);
     if (told.includes(monday) || weekday * DAY_MS + minute * MINUTE_MS < dueMs) return undefined;
-    // A new destination begins next Monday, because the office may be as new as it is.
-    if (told.length === 0) return { begun: [monday], ended: [] };
+    // The office may be as new as the destination, so that gets no report of a week that is over.
+    if (told.length === 0) {
+      return { begun: weekday < SATURDAY ? [monday] : [monday, dateOf(7)], ended: [] };
+    }
     // After a power cut, the other Pis and the right time come a little later.
     if (nowMs - (due.update([monday], nowMs).get(monday) ?? nowMs) < LASTING_MS) return undefined;
     return { begun: [monday], ended: [], content };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { type Fault, fault } from "#base/problems/fault";
 import { err } from "#base/result";
-import { DAY_MS } from "#base/time/time";
+import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { announcedTable } from "#integrations/tables";
 import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
@@ -10,7 +10,7 @@ import { ServedOutputs } from "#office/control/served-outputs";
 import { removalChanges } from "#office/devices/changes";
 import { subnetTable } from "#office/network/tables";
 import { LOST, named, officeOf } from "./alert-office.ts";
-import type { Node } from "./chat-office.ts";
+import { meshOf, type Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";
 
 /** The simulator has no list of members, so a Pi is told of a removal directly. */
@@ -140,6 +140,19 @@ test("the report is sent once a week, late if all Pis were off", async (context)
   jump(2);
   await powerCut();
   assert.equal((await after(4)).length, 1);
+});
+
+test("an office that begins at the weekend gets no report of that week", async (context) => {
+  const { office, nodes, texts } = await meshOf(context, 1, ["report"]);
+  const reportsAfter = async (days: number) => {
+    for (const { pi } of nodes) pi.host.parts.clock.step(days * DAY_MS);
+    await office.run(4 * MINUTE_MS);
+    return texts.length;
+  };
+
+  assert.equal(await reportsAfter(5), 0, "Saturday");
+  assert.equal(await reportsAfter(2), 0, "the first Monday");
+  assert.equal(await reportsAfter(7), 1, "the second Monday");
 });
 
 test("a record that a hacked Pi has left can't cancel the reports of the future", async (context) => {
