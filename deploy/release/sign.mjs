@@ -35,7 +35,7 @@ const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 function changesOf(version) {
   const sections = readFileSync("CHANGELOG.md", "utf8").split(/^## /m).slice(1);
   const section =
-    sections.find((text) => text.startsWith(`${version}\n`)) ??
+    sections.find((text) => text.split(/\s/, 1)[0] === version) ??
     sections.find((text) => text.startsWith("Unreleased\n"));
   if (section === undefined) throw new Error(`CHANGELOG.md has no section "## ${version}"`);
   return `${section.slice(section.indexOf("\n")).trim()}\n`;

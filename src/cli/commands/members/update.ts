@@ -26,7 +26,7 @@ const ROUND_BYTES = 6;
 export const defineUpdateActions: DefineCommand = (command, run) => {
   const action = apiAction(command);
   action("versions", "show the versions, and how far an update is", "--json").action(run(versions));
-  action("update", "update all Pis in waves; those that went back try again", "0.3.1")
+  action("update", "update all Pis in waves; those that went back try again", "0.4.1")
     .argument("[version]", "a version in the signed source (default: the newest)")
     .action(run(update));
   action("resume", "go on without the Pis that stopped the update", "--json").action(run(resume));
@@ -82,7 +82,7 @@ function failureLines({ name, failure }: PiUpdateDocument): string[] {
 
 async function update(cli: Cli, wanted: string | undefined): Promise<void> {
   if (wanted !== undefined && !VERSION_PATTERN.test(wanted)) {
-    throw new ExitError(EXIT.usage, `"${wanted}" is not a version: write it like 0.3.1`);
+    throw new ExitError(EXIT.usage, `"${wanted}" is not a version: write it like 0.4.1`);
   }
 
   const updates = await updatesOf(cli);
@@ -97,7 +97,7 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
   cli.report({ version }, text);
 }
 
-/** A release has its build time after its number, as in 0.3.1+202701041200. apt needs both. */
+/** A release has its build time after its number, as in 0.4.1+202701041200. apt needs both. */
 function wholeVersion(wanted: string, known: readonly string[]): string {
   const found = known.find((one) => one === wanted || one.startsWith(`${wanted}+`));
   if (found !== undefined || wanted.includes("+")) return found ?? wanted;
