@@ -109,6 +109,9 @@ export interface RoomView extends RoomDetails {
   /** People counted in the room. Undefined without a counter. */
   readonly count: number | undefined;
   readonly occupancy?: OccupancyView;
+
+  // Only the rooms of the feature `overview` have the following facts.
+
   /** Texts of the advice rules that apply now. */
   readonly advice?: readonly string[];
   /** Undefined without a calendar. */
