@@ -126,7 +126,12 @@ export class Releases {
 
   /** Like `variant`, but the package carries this source. It is not published yet. */
   variant(version: string, change?: PackageChange): Promise<string> {
-    return variant(this.site, version, (stage) => {
+    return this.withSource(this.site.built, version, change);
+  }
+
+  /** The same for the package in any file. */
+  withSource(built: string, version: string, change?: PackageChange): Promise<string> {
+    return variant({ built, work: this.site.work }, version, (stage) => {
       writeFileSync(join(stage, SOURCES), this.sources);
       change?.(stage);
     });

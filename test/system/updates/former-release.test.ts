@@ -1,0 +1,174 @@
+// An office of the release before takes this version, with the updater of that release.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import test from "node:test";
+import { isDeepStrictEqual } from "node:util";
+import type { HistoryDocument } from "#office/history/schemas";
+import { updateChange } from "#office/updates/changes";
+import type { UpdatesDocument } from "#office/updates/schemas";
+import { releaseLine } from "#trust/members/changes";
+import { until } from "../../support/until.ts";
+import { get } from "../hardware/watching.ts";
+import { type Container, startReleases } from "./container.ts";
+import { freshPi, OfficeOwner, paste, selfOf, untilAllRun } from "./installed-office.ts";
+import { STATE, setTrial, statusOf, waitFor } from "./updated-pi.ts";
+
+const FORMER_PACKAGE = process.env.FORMER_PACKAGE ?? "";
+const FORMER = /watercooler_(.+)_amd64\.deb$/.exec(FORMER_PACKAGE)?.[1] ?? "";
+const skip = FORMER === "" && "set FORMER_PACKAGE to the amd64 package of the release before";
+const { version: OURS } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
+const TRIAL_S = 30;
+
+const LISTS = ["people", "devices", "links", "nodes"];
+/** People have set these fields. The others change with time, or with the version. */
+const FIELDS = [
+  "id",
+  "key",
+  "name",
+  "person",
+  "room",
+  "platform",
+  "role",
+  "ends",
+  "by",
+  "devices",
+  "mac",
+];
+
+/** Fills an office through the commands of its Pis, and remembers what it must keep. */
+class OfficeData {
+  private secret = "";
+  private readonly readings: number[] = [];
+  private expected: unknown;
+
+  constructor(private readonly owner: OfficeOwner) {}
+
+  async setUp(pi: Container): Promise<void> {
+    await this.command(pi, "device add push --name Box --room lab");
+    await this.command(pi, "settings set presence.away_after 20min");
+    await this.command(pi, "target lab temperature 21.5 --create");
+    const link = await this.command(pi, "access add Sender --role push --json 2>/dev/null");
+    this.secret = JSON.parse(link).secret;
+
+    await this.push(pi, 19.5);
+    await this.addPerson(pi, "Ana", "3c:22:fb:01:02:03");
+  }
+
+  async addPerson(pi: Container, name: string, mac: string): Promise<void> {
+    await this.command(pi, `people add ${name} ${mac}`);
+    this.expected = await this.read(pi);
+    assert.match(JSON.stringify(this.expected), new RegExp(`${name}.*Box.*Sender`));
+  }
+
+  /** Sends a reading with the link that the former release has made. */
+  async push(pi: Container, value: number): Promise<void> {
+    const headers = { authorization: `Bearer ${this.secret}`, "content-type": "application/json" };
+    const body = JSON.stringify({ sensor: "box", kind: "temperature", value });
+    const send = () => fetch(`${pi.url}/v1/readings`, { method: "POST", headers, body });
+    await until("the Pi takes a reading", async () => (await send()).ok);
+    this.readings.push(value);
+  }
+
+  async assertKept(pi: Container): Promise<void> {
+    const isSame = async () =>
+      isDeepStrictEqual(await this.read(pi).catch(() => undefined), this.expected);
+    // The assertion shows the difference.
+    await until(`the data of ${pi.name}`, isSame).catch(() => {});
+    assert.deepEqual(await this.read(pi), this.expected);
+
+    assert.match(JSON.stringify(await get(`${pi.url}/v1/targets/lab/temperature`)), /"value":21.5/);
+    assert.match(JSON.stringify(await get(`${pi.url}/v1/settings`)), /"away_after":"20min"/);
+  }
+
+  async assertHistory(pi: Container): Promise<void> {
+    const chart = `${pi.url}/v1/history?room=lab&kind=temperature&from=-1h&step=10s`;
+    await until(`the history of ${pi.name} has ${this.readings}`, async () => {
+      const { points = [] } = (await get<HistoryDocument>(chart)) ?? {};
+      const shown = points.flatMap(([, , min, max]) => [min, max]);
+      return this.readings.every((value) => shown.includes(value));
+    });
+  }
+
+  private command(pi: Container, words: string): Promise<string> {
+    return pi.shell(`WATERCOOLER_LINK=${this.owner.key.secret} watercooler ${words}`);
+  }
+
+  private async read(pi: Container): Promise<unknown> {
+    const lists = await Promise.all(
+      LISTS.map((name) => this.owner.ask<object[]>(pi, "GET", `/v1/${name}`)),
+    );
+    return lists.map((rows) => rows.map((row) => JSON.stringify(row, FIELDS)).sort());
+  }
+}
+
+async function piInTrial(pis: readonly Container[]): Promise<Container | undefined> {
+  const script = `grep -q ^watch ${STATE}/trial/phase`;
+  const results = await Promise.all(pis.map((pi) => pi.attempt(script)));
+  return pis.find((_, at) => results[at]?.code === 0);
+}
+
+test("an office of the release before updates, and loses nothing", { skip }, async (t) => {
+  const site = await startReleases();
+  t.after(() => site.stop());
+  await site.publish(await site.withSource(FORMER_PACKAGE, FORMER));
+
+  const pis = await Promise.all([freshPi(t, "lab-pi"), freshPi(t, "hall-pi")]);
+  const [lab, hall] = pis;
+  await paste(lab, `curl -fsSL ${site.url}/install.sh | sudo sh`);
+  const owner = await OfficeOwner.of(lab);
+  await paste(hall, releaseLine(await owner.installer(lab), await owner.joinCode(lab)));
+  await untilAllRun(pis, FORMER);
+
+  const data = new OfficeData(owner);
+  await data.setUp(lab);
+  await data.assertKept(hall);
+  await data.assertHistory(hall);
+
+  await site.publish(await site.variant(OURS));
+  await lab.shell("systemctl restart watercooler-update.service");
+  const updates = () =>
+    owner.ask<UpdatesDocument>(lab, "GET", "/v1/updates").catch(() => undefined);
+  await waitFor(lab, "the offer on the page", async () => (await updates())?.available === OURS);
+
+  await t.test("a Pi that goes back opens its data, also what this version wrote", async () => {
+    await owner.change(lab.url, [updateChange(OURS, "first")]);
+    const first = await waitFor(lab, "the first trial", () => piInTrial(pis));
+    const other = first === lab ? hall : lab;
+    await data.assertKept(first);
+    assert.equal((await selfOf(first))?.version, OURS);
+
+    // The other Pi would replace all that the first one loses.
+    await other.shell("systemctl stop watercooler");
+    await data.addPerson(first, "Bea", "3c:22:fb:04:05:06");
+    await first.shell("systemctl kill --signal=KILL watercooler");
+    const result = await waitFor(first, "the way back", async () => {
+      const status = await statusOf(first);
+      return status.trial === null && status.result?.outcome;
+    });
+
+    assert.equal(result, "went_back");
+    await data.assertKept(first);
+    await data.assertHistory(first);
+    assert.equal((await selfOf(first))?.version, FORMER);
+
+    await other.shell("systemctl start watercooler");
+    await untilAllRun(pis, FORMER);
+  });
+
+  await t.test("one tap updates both Pis, with people, devices, links and history", async () => {
+    await data.push(lab, 20.5);
+    for (const pi of pis) await setTrial(pi, TRIAL_S);
+
+    await owner.change(lab.url, [updateChange(OURS, "second")]);
+    await waitFor(lab, "the end of the rollout", async () =>
+      (await updates())?.pis.every(({ version, state }) => version === OURS && state === "current"),
+    );
+    await untilAllRun(pis, OURS);
+
+    await data.push(lab, 22);
+    for (const pi of pis) {
+      await data.assertKept(pi);
+      await data.assertHistory(pi);
+    }
+  });
+});
