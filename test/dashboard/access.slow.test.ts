@@ -301,6 +301,20 @@ test("a link works in its room, also after a reload, until it is revoked", { ski
   assert.equal(await log.getByText("Nora revoked a link.").count(), 2);
 });
 
+test("an administrator lets her phone switch, which outlasts a reload", { skip }, async () => {
+  const phone = await open(nora.url(), PHONE);
+  await button(phone, "Sign in as an administrator").click();
+  await sendPassword(phone, "Nora", words);
+  await button(phone, "Let this phone switch").click();
+  await phone.getByText("this browser can switch without your password").waitFor();
+  await screenshot(phone, "own-link");
+
+  await phone.goto(`${urlOf()}#/`);
+  await phone.reload();
+  await card(phone, "Lab").getByLabel("Raise the target").waitFor();
+  await phone.close();
+});
+
 test("the recovery key gives the owner a new password on the page, and all stays", {
   skip,
 }, async () => {

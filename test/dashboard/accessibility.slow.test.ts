@@ -55,6 +55,17 @@ test("the report sorts, prints in light colours, and says when it is empty", {
   assert.deepEqual(problems, []);
 });
 
+test("the report of a new office opens on this week", { skip }, async (context) => {
+  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { page } = await openPage(browser, context, port, { colorScheme: "dark" });
+  const report = fakeReport(6);
+  await serveReports(page, [{ ...report, office: { ...report.office, data: 0 } }, report]);
+  const asked = page.waitForRequest(/period=this-week/);
+  await openView(page, "Report");
+  await asked;
+  await page.getByText("The air was bad in Room 1 (5 h)").waitFor();
+});
+
 test("the keyboard reaches all controls, and the first one skips to the content", {
   skip,
 }, async (context) => {

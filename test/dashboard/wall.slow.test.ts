@@ -8,7 +8,7 @@ import { serveFake, WAIT_MS_MAX } from "../support/api-harness.ts";
 import { underLoad } from "../support/until.ts";
 import { BookedOffice, LONG_NAME } from "./booked-office.ts";
 import { card, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
-import { staticDir } from "./six-rooms.ts";
+import { sixRoomOffice, staticDir } from "./six-rooms.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -73,6 +73,15 @@ test("the wall page shows 5 and 300 rooms without scrolling or cut texts", {
     }
     await stop();
   }
+});
+
+test("a tile says that its room is too cold", { skip }, async (context) => {
+  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const page = await open();
+  context.after(() => page.close());
+  await page.goto(`http://127.0.0.1:${port}/wall`);
+  await page.locator(".wall-tile", { hasText: "Workshop" }).getByText("too cold").waitFor();
+  await screenshot(page, "wall-cold");
 });
 
 test("after two days, the wall page shows current values and lines and uses no more memory", {

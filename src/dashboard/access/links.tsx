@@ -5,7 +5,9 @@ import { DAY_MS } from "#base/time/time";
 import type { LinkDocument } from "#office/access/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
+import { storeLink } from "../connection/own-key.ts";
 import { administer } from "../connection/requests.ts";
+import { useUser } from "../connection/user.ts";
 import { Choice, Copyable, type Fields, Form, QrCode, useDocument } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { roomName } from "../texts/format.ts";
@@ -14,6 +16,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 const ROLES = ["use", "view", "push"] as const;
 
 const DAYS = [30, 1, 7, 365];
+const OWN_LINK_DAYS = 30;
 
 interface Props {
   readonly office: LiveOffice;
@@ -111,6 +114,21 @@ export function Links({ office, warning }: Props) {
           />
         </Form>
       </details>
+      <OwnLink />
     </>
   );
+}
+
+/** A reload signs an administrator out. With a link, her browser can still switch. */
+function OwnLink() {
+  const t = useTexts("access");
+  const name = useUser()?.you.name ?? "";
+  const create = () =>
+    administer(async (session, client) => {
+      const endsMs = await client.endAfter(session, OWN_LINK_DAYS * DAY_MS);
+      const key = await client.makeLink(session, { name, role: "use", endsMs });
+      storeLink(key.secret);
+    });
+  const success = t("ownLinkMade", { days: OWN_LINK_DAYS });
+  return <Form button={t("ownLink")} isMinor submit={create} success={success} />;
 }

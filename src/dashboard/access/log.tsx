@@ -73,7 +73,9 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
 export function settingTitle(key: string, texts: SettingsTexts): string {
   const { title } = texts.field(key, "");
   const [section = "", ...inner] = key.split(".");
-  const place = [texts.field(section, "").title, ...inner.slice(0, -1)];
+  // The page makes up the key of a destination, so it tells the reader nothing.
+  const entries = section === "announce" ? [] : inner.slice(0, -1);
+  const place = [texts.field(section, "").title, ...entries];
   return `“${title}” (${place.join(", ")})`;
 }
 

@@ -59,6 +59,11 @@ export function retryStoredLink(): void {
   if (ownKey.value === undefined) ownKey.set(storedLink());
 }
 
+/** Keeps a link in this browser. An administrator stays signed in, and has it after a reload. */
+export function storeLink(secret: string): void {
+  store(LINK_STORAGE, secret);
+}
+
 export function forgetLink(): void {
   store(LINK_STORAGE, undefined);
   if (ownKey.value?.of === "link") ownKey.set(undefined);
@@ -75,7 +80,7 @@ export function takeSecretFromAddress(): void {
   if (kind === "setup") signInRequest.set({ setupCode: secret, done: clear });
   else {
     clear();
-    store(LINK_STORAGE, secret);
+    storeLink(secret);
     refusedKey.set(undefined);
     ownKey.set({ of: "link", secret });
   }

@@ -14,6 +14,7 @@ import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms
 import { Folded, type Option, Select } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { sensorName } from "../texts/sensor-name.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
@@ -198,7 +199,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
     .sort((left, right) => Number(right.room === room) - Number(left.room === room));
   const other = others.find((one) => sensorOf(one) === chosen);
   const textOf = (one: ReadingDocument) =>
-    `${roomName(one.room)}, ${one.sensor}: ${valuesText([one], locale)}`;
+    `${roomName(one.room)}, ${sensorName(one.sensor)}: ${valuesText([one], locale)}`;
   const options: Option[] = [
     ["", t("ownValue")],
     ...others.map((one): Option => [sensorOf(one), textOf(one)]),

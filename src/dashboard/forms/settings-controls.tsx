@@ -245,7 +245,7 @@ function Secret({ common, title, value, change }: InputProps) {
   if (hint !== undefined) {
     return (
       <span class="span">
-        {texts.t(hint === "" ? "secretSet" : "secretSetWithHint", { hint })}
+        {hint || texts.t("secretSet")}
         {button(texts.t("replaceSecret"), replace)}
         {button(texts.t("remove"), () => change(undefined))}
       </span>

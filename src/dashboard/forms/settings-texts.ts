@@ -65,10 +65,8 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
     switch (controlFor(schema, name, value)) {
       case "switch":
         return isYes(value) ? t("yes") : t("no");
-      case "secret": {
-        const hint = secretHint(value);
-        return hint ? t("secretSetWithHint", { hint }) : t("secretSet");
-      }
+      case "secret":
+        return secretHint(value) || t("secretSet");
       case "span":
         return String(value).replace(/([a-z]+)$/, "\u00a0$1");
       default:

@@ -1,9 +1,16 @@
 import { useEffect, useRef } from "preact/hooks";
 import type uPlot from "uplot";
 import { isBooleanKind } from "#base/readings/kind";
+import { Shared, useShared } from "../browser/shared.ts";
 import type { ReadingKind } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import type { RoomSeries } from "./history.ts";
+
+const DARK_SYSTEM = matchMedia("(prefers-color-scheme: dark)");
+
+/** A canvas keeps its colours, so a chart is drawn again when this changes. */
+const isSystemDark = new Shared(DARK_SYSTEM.matches);
+DARK_SYSTEM.addEventListener("change", ({ matches }) => isSystemDark.set(matches));
 
 /** Colours for colour-blind people (Okabe and Ito). The dashes differ too. */
 const STROKES = [
@@ -41,6 +48,7 @@ interface Props {
  */
 export function Chart({ kind, lines, span }: Props) {
   const locale = useLocale();
+  const isDark = useShared(isSystemDark);
   const container = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const element = container.current;
@@ -67,7 +75,7 @@ export function Chart({ kind, lines, span }: Props) {
       observer.disconnect();
       plot?.destroy();
     };
-  }, [kind, lines, span, locale]);
+  }, [kind, lines, span, locale, isDark]);
   return <div class="chart" ref={container} />;
 }
 

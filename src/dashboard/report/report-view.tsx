@@ -23,7 +23,7 @@ const PERIODS = { week: 105, month: 25 };
 
 interface Props {
   readonly office: LiveOffice;
-  /** As the API names it. "" is last week. */
+  /** As the API names it. "" is last week, or this week if that has no readings. */
   readonly period: string;
   /** "" is all floors. */
   readonly floor: string;
@@ -34,9 +34,15 @@ export function ReportView({ office, period, floor }: Props) {
   const { settings } = useLocale();
   const t = useTexts("common");
   const tReport = useTexts("report");
-  const query = new URLSearchParams({ period: period || "last-week", ...(floor && { floor }) });
+  const [opening, setOpening] = useState("last-week");
+  const query = new URLSearchParams({ period: period || opening, ...(floor && { floor }) });
   const answer = useReport(`/v1/report?${query}`);
   const report = answer?.ok ? answer.document : undefined;
+  const opensEmpty = period === "" && report?.progress === null && !report.office.data;
+  useEffect(() => {
+    if (opensEmpty) setOpening("this-week");
+  }, [opensEmpty]);
+
   const length = /^$|W|week/.test(period) ? "week" : "month";
   // Only dates matter here, so the office's time counts as UTC.
   const nowMs = localDate(report?.time_zone ?? "UTC", nodeNowMs()).getTime();
@@ -64,6 +70,15 @@ export function ReportView({ office, period, floor }: Props) {
   const body = useMemo(() => report && <Contents report={report} />, [report]);
   return (
     <article class="report">
+      <div class="title">
+        <h2>
+          {tReport(`titles.${length}`)} <span>{shown && titleOf(shown)}</span>
+        </h2>
+        <p class="muted">
+          {floor ? t("floor", { floor }) : t("allRooms")}
+          {isRunning && ` · ${tReport("soFar")}`}
+        </p>
+      </div>
       <div class="choices">
         <RadioButtons
           title={t("period")}
@@ -103,13 +118,6 @@ export function ReportView({ office, period, floor }: Props) {
           </div>
         )}
       </div>
-      <h2>
-        {tReport(`titles.${length}`)} <span>{shown && titleOf(shown)}</span>
-      </h2>
-      <p class="muted">
-        {floor ? t("floor", { floor }) : t("allRooms")}
-        {isRunning && ` · ${tReport("soFar")}`}
-      </p>
       {body ?? <p class="empty">{answer?.ok === false ? errorText(answer, t) : t("loading")}</p>}
     </article>
   );

@@ -17,6 +17,7 @@ import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { sensorName } from "../texts/sensor-name.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { EmptyReason, runsWhileEmpty } from "../thermostats/empty-reason.tsx";
 import { lastTarget, Target, useRecentUndo } from "../thermostats/target.tsx";
@@ -246,5 +247,5 @@ export function currentTemperature(reading: RoomReading | undefined): number | u
 }
 
 function sourceText({ sensors, at }: RoomReading, format: LocaleFormat): string {
-  return `${sensors.join(", ")}, ${format.clock(at)}`;
+  return `${sensors.map(sensorName).join(", ")}, ${format.clock(at)}`;
 }

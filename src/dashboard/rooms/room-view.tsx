@@ -15,6 +15,7 @@ import { useProblems } from "../problems/reader-problems.ts";
 import { withoutLook } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { sensorName } from "../texts/sensor-name.ts";
 import { Target, TargetActions } from "../thermostats/target.tsx";
 import { BookingList } from "./bookings.tsx";
 import { useRoomPanel } from "./edit-room.tsx";
@@ -127,7 +128,7 @@ function CurrentReadings({ document, children }: RenderableProps<{ document: Roo
       <p class="source">
         {percent > 0 && percent < 100 && `${t("likelihood", { percent })}. `}
         {sensors.size > 0
-          ? t("measuredBy", { sensors: [...sensors].sort().join(", ") })
+          ? t("measuredBy", { sensors: [...sensors].map(sensorName).sort().join(", ") })
           : t("noReadings")}
       </p>
     </section>

@@ -129,7 +129,7 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
   const [problem] = titlesOf(withoutLook(problems), useLocale());
   const look = lookOf(problems);
   const isStale = look === "silent";
-  const air = look === "stuffy" ? t("stuffy") : "";
+  const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
   const isJustBooked = room.state === "booked" && room.state_reason === null;
   const until = !isStale && isJustBooked && calendar && bookedUntil(calendar);
   const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");

@@ -1,5 +1,6 @@
 import type { TFunction } from "i18next";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { isIpAddress } from "#office/people/shared/visitor-address";
 import { targetChange } from "#office/rooms/changes";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
@@ -249,11 +250,11 @@ function concurrentText(
   return changes.join("; ");
 }
 
-/** The Pi names a visitor in English. */
+/** The Pi names a visitor in English, or by an address, which only the log shows. */
 function whoSet(
   { who, phone_of: owner, anonymous }: Pick<AnyTargetDocument, "who" | "phone_of" | "anonymous">,
   t: TFunction<"common">,
 ): string {
   if (owner !== undefined) return t("phoneOf", { owner });
-  return anonymous ? t("visitor") : who;
+  return anonymous || isIpAddress(who) ? t("visitor") : who;
 }

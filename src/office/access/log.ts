@@ -24,7 +24,8 @@ import {
 } from "#mesh/tables/register-write";
 import { ownersByMac } from "../network/owners.ts";
 import { nodeName } from "../nodes/nodes.ts";
-import { BY_MQTT, isIpAddress } from "../people/phones.ts";
+import { BY_MQTT } from "../people/phones.ts";
+import { isIpAddress } from "../people/shared/visitor-address.ts";
 import type { LogDocument } from "./schemas.ts";
 import { LOG_SLOTS, logTable } from "./tables.ts";
 

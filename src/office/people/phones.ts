@@ -1,5 +1,4 @@
 import type { Change } from "#base/change";
-import { parseMac } from "#base/mac";
 import type { CallingHost } from "#feature/caller";
 import type { ChangeAsker } from "#feature/feature";
 import { Refused } from "#feature/operation";
@@ -8,6 +7,7 @@ import type { RegisterWrite } from "#mesh/tables/register";
 import { ownersByMac } from "../network/owners.ts";
 import { personKey } from "../network/shared/person-name.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
+import { isIpAddress } from "./shared/visitor-address.ts";
 
 /** The `who` of the changes that come by MQTT, which does not say who sent a message. */
 export const BY_MQTT = "Home Assistant";
@@ -29,11 +29,6 @@ export function writerOf(
   const owner = ownersByMac(replica).get(who);
   if (owner !== undefined) return { who: `${owner}'s phone`, phone_of: owner };
   return isIpAddress(who) || who === BY_MQTT ? { who } : { who: "a visitor", anonymous: true };
-}
-
-/** Whether the `who` of a visitor is an IP address, and no name that a Pi has made up. */
-export function isIpAddress(who: string): boolean {
-  return /^[\da-f]*[.:][\d.:a-f]+$/.test(who) && parseMac(who) === undefined;
 }
 
 /** The registrations of a person's hosts. */

@@ -88,7 +88,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await nora.reads(
       hall,
       "#/room/studio",
-      /Measured by \S+\/door/,
+      /Measured by .*door\S* \(/,
       "Battery 10 %",
       onPage(SILENT),
     );

@@ -1,4 +1,5 @@
 import { type Kind, targetRange, unitOf } from "#base/readings/kind";
+import { isIpAddress } from "../../people/shared/visitor-address.ts";
 import { isFollowed } from "../../rooms/room-state.ts";
 import { possibleTarget } from "../../rooms/shared/target-value.ts";
 import { explainThermostat } from "../../thermostats/shared/states.ts";
@@ -34,7 +35,7 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       const slots = {
         room: phrasing.room(room),
         value: phrasing.value(target.kind, target.value),
-        person: target.who,
+        person: target.anonymous || isIpAddress(target.who) ? phrasing.text("visitor") : target.who,
       };
       const note = thermostatNote(view, phrasing, room, target.kind);
       const text = phrasing.text(target.usual ? "targetUsual" : "target", slots) + note;

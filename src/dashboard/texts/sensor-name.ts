@@ -1,0 +1,4 @@
+/** Turns the API's "lab-pi/Lab climate" into "Lab climate (lab-pi)". */
+export function sensorName(sensor: string): string {
+  return sensor.replace(/^([^/]+)\/(.+)$/, "$2 ($1)");
+}
