@@ -13,7 +13,7 @@ import { launch, repository, WHOLE_CHROMIUM } from "./chromium.ts";
 
 const LAPTOP = { width: 1_280, height: 830 };
 const PHONE = { width: 390, height: 850 };
-const FILM = { width: 1_280, height: 780 };
+const FILM = { width: 1_280, height: 830 };
 const WAIT_MS_MAX = 300_000;
 const FRAME_MS = 250;
 /** A picture that does not change is shown for this long at most. */

@@ -3,6 +3,7 @@ import { isMapping } from "#base/settings/values";
 import type { LogDocument } from "#office/access/schemas";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
 import type { DeviceDocument } from "#office/devices/schemas";
+import { sectionOf } from "#office/settings/shared/setup-pages";
 import type { LiveOffice } from "../connection/office.ts";
 import { useDocument } from "../forms/forms.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
@@ -72,6 +73,8 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
 /** With its section, because several settings are called "URL". */
 export function settingTitle(key: string, texts: SettingsTexts): string {
   const { title } = texts.field(key, "");
+  if (key.includes(".") && sectionOf(key) === key) return `“${title}”`;
+
   const [section = "", ...inner] = key.split(".");
   // The page makes up the key of a destination, so it tells the reader nothing.
   const entries = section === "announce" ? [] : inner.slice(0, -1);

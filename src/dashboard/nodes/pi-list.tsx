@@ -30,6 +30,9 @@ export function PiList({ office }: { office: LiveOffice }) {
   const [updates, refreshUpdates] = useUpdates();
   return (
     <>
+      <div class="title">
+        <h2>{t("tabs.pis")}</h2>
+      </div>
       {updates && <UpdateNews office={office} updates={updates} />}
       <BreakableMesh office={office} />
       <div class="title">

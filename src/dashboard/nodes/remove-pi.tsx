@@ -26,6 +26,11 @@ export function RemovePi({ office, pi, removed }: Props) {
   const others = [...office.nodes.values()]
     .filter(({ id, state }) => id !== pi.id && state === "alive")
     .sort((left, right) => left.name.localeCompare(right.name));
+  // New cards often share a name, such as "raspberrypi".
+  const labelOf = ({ id, name, addresses }: NodeDocument) =>
+    others.some((one) => one.name === name && one.id !== id)
+      ? `${name} (${addresses[0] ?? id})`
+      : name;
   if (office.nodes.size <= 1) return null;
   const isOffline = pi.state !== "alive";
   const next = office.nodes.get(successor)?.name;
@@ -108,7 +113,10 @@ export function RemovePi({ office, pi, removed }: Props) {
             aria-label={t("successor")}
             disabled={!isOffline}
             value={successor}
-            options={[["", t("noSuccessor")], ...others.map(({ id, name }) => [id, name] as const)]}
+            options={[
+              ["", t("noSuccessor")],
+              ...others.map((one) => [one.id, labelOf(one)] as const),
+            ]}
             choose={setSuccessor}
           />
           <button type="submit">{button}</button>

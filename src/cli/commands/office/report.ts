@@ -48,6 +48,10 @@ async function report(cli: Cli, period: string, { floor, csv }: { floor?: string
   if (csv) cli.printData((await cli.api.csv(`/v1/report.csv?${query}`)).trimStart());
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
+
+  if (period === "last-week" && !document.office.data && !csv && !cli.json) {
+    cli.stderr('Last week has no readings. For a new office, ask for the period "this-week".\n');
+  }
 }
 
 async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
