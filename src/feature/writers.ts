@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
+import { RECOVERY_NAME } from "#base/text/recovery-name";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { keyOfParts, nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
 import { type Author, register, type Writers } from "#mesh/tables/register";
@@ -11,7 +12,6 @@ import { type Author, register, type Writers } from "#mesh/tables/register";
 /** All of them have to fit into the value of a register. */
 const ADMINISTRATORS_MAX = 20;
 const NAME_LENGTH_MAX = 40;
-const RECOVERY_NAME = "the recovery key";
 /** A valid key, for the examples of registers. */
 export const EXAMPLE_KEY = "did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK" as NodeId;
 

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { LANGUAGE_TAGS } from "#base/language/languages";
+import { closestLanguage, LANGUAGE_TAGS } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
+import { problemSentence } from "#base/problems/sentence";
 import { catalogueFiles } from "#catalogue-files";
 import { optionalText } from "#dashboard/texts/optional-text";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
@@ -14,11 +15,11 @@ test("a name that looks like a placeholder or a key stays as it is", () => {
   assert.equal(text, `${sentence}; pode continuar ligado`);
 });
 
-test("a name from a Pi has no text if it is unknown, or if its text is empty", () => {
+test("a name from a Pi has no text if it is unknown", () => {
   const t = textsIn("en", "settings");
 
   assert.equal(optionalText(t, "titles", "mqtt.url"), "URL of the broker");
-  for (const name of ["new", "", "constructor", "__proto__", "advice.length", "a:b", "mqtt.url"]) {
+  for (const name of ["new", "", "constructor", "__proto__", "advice.length", "a:b"]) {
     assert.equal(optionalText(t, "helps", name), undefined, name);
   }
 });
@@ -27,7 +28,16 @@ const PATHS = Object.keys(catalogueFiles());
 const TRANSLATIONS = PATHS.filter((path) => !path.startsWith("en/"));
 const englishFor = (path: string) => catalogueTexts(path.replace(/^[^/]+/, "en"));
 /** Each language has its own plural forms, but all have "other". */
-const generalForm = (key: string) => key.replace(/_(zero|one|two|few|many)$/, "_other");
+const FORM = /_(zero|one|two|few|many|other)$/;
+
+/** A translation may also have plural forms where English needs none. */
+function sourceOf(english: ReadonlyMap<string, string>, key: string): string | undefined {
+  return (
+    english.get(key) ??
+    english.get(key.replace(FORM, "_other")) ??
+    english.get(key.replace(FORM, ""))
+  );
+}
 
 /** A text may say "one" or "no" in place of its count. */
 function placeholdersOf(text: string): string[] {
@@ -39,7 +49,7 @@ test("each catalogue belongs to a language, and has no key that English lacks", 
   for (const path of TRANSLATIONS) {
     const english = englishFor(path);
     const keys = [...catalogueTexts(path).keys()];
-    const unknown = keys.filter((key) => !english.has(key) && !english.has(generalForm(key)));
+    const unknown = keys.filter((key) => sourceOf(english, key) === undefined);
 
     assert.ok(
       Object.values(LANGUAGE_TAGS).some((tag) => path.startsWith(`${tag}/`)),
@@ -53,8 +63,7 @@ test("each translation has the placeholders of its English text", () => {
   const wrong = TRANSLATIONS.flatMap((path) => {
     const english = englishFor(path);
     return [...catalogueTexts(path)].flatMap(([key, text]) => {
-      // An empty English text stands for the words of a schema, which has no placeholders.
-      const source = english.get(key) ?? english.get(generalForm(key));
+      const source = sourceOf(english, key);
       const differs = source && text && `${placeholdersOf(text)}` !== `${placeholdersOf(source)}`;
       return differs ? `${path}: ${key}` : [];
     });
@@ -70,4 +79,24 @@ test("Portuguese has every text", () => {
 
     assert.deepEqual(missing, [], path);
   }
+});
+
+test("a translator sees an English text for each key", () => {
+  const english = PATHS.filter((path) => path.startsWith("en/"));
+  const empty = english.flatMap((path) => [...catalogueTexts(path)].filter(([, text]) => !text));
+
+  assert.deepEqual(empty, []);
+});
+
+test("a browser gets its first language that exists, also from another region", () => {
+  assert.equal(closestLanguage(["tlh", "PT-ao", "en"]), "pt");
+  assert.equal(closestLanguage(["en-US", "pt-PT"]), "en");
+  assert.equal(closestLanguage(["__proto__", ""]), "en");
+});
+
+test("a problem has a singular, and a sentence even without its count", () => {
+  const type = "too-many-problems";
+
+  assert.match(problemSentence({ type, figures: { count: 1 } }, "en"), /1 more problem:/);
+  assert.match(problemSentence({ type, figures: {} }, "en"), /\? more problems:/);
 });

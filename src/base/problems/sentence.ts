@@ -30,7 +30,8 @@ export function problemSentence(
   const t = textsIn(language, "problems");
   const sentence = t(`sentences.${type}`, {
     replace,
-    ...(typeof figures.count === "number" && { count: figures.count }),
+    // Without a count, i18next finds no form of a plural.
+    count: typeof figures.count === "number" ? figures.count : Number.NaN,
     missingInterpolationHandler: () => "?",
   });
   return figures.may_be_on === 1 ? t("mayBeOn", { sentence }) : sentence;

@@ -6,6 +6,7 @@ import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer } from "../connection/requests.ts";
 import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
+import { authorName } from "../texts/author-name.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { InstallLine } from "./install-line.tsx";
 import { StayingPis } from "./staying-pis.tsx";
@@ -109,7 +110,7 @@ export function JoinCodes() {
                   {state === "open"
                     ? t("until", { date: format.date(ends) })
                     : t(`codeStates.${state}`)}
-                  {` · ${t("madeBy", { name: by })}`}
+                  {` · ${t("madeBy", { name: authorName(by, tCommon) })}`}
                 </small>
                 {used > uses && <small>{t("overused")}</small>}
               </span>

@@ -10,6 +10,7 @@ import { administer } from "../connection/requests.ts";
 import { useUser } from "../connection/user.ts";
 import { Choice, Copyable, type Fields, Form, QrCode, useDocument } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
+import { authorName } from "../texts/author-name.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -54,7 +55,7 @@ export function Links({ office, warning }: Props) {
     room && roomName(room),
     floor && tCommon("floor", { floor }),
     ends === null ? t("noEnd") : isEnded ? t("ended") : t("until", { date: format.date(ends) }),
-    t("madeBy", { name: by }),
+    t("madeBy", { name: authorName(by, tCommon) }),
   ];
   return (
     <>

@@ -1,4 +1,4 @@
-import { LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
+import { closestLanguage, LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
 import { readStored, store } from "./storage.ts";
 
 /** How the page looks in this browser. */
@@ -31,7 +31,11 @@ export function loadChoices(): PageChoices {
  * Pi may send settings that this page does not know.
  */
 export function settingsWith(choices: PageChoices, office: Values = {}): PageSettings {
-  const defaults = { language: browserLanguage(), degrees: "C", theme: "auto" } as const;
+  const defaults = {
+    language: closestLanguage(navigator.languages),
+    degrees: "C",
+    theme: "auto",
+  } as const;
   return { ...defaults, ...allowedIn(office), ...choices };
 }
 
@@ -52,9 +56,4 @@ export function saveChoices(choices: PageChoices): void {
 export function applySettings({ language, theme }: PageSettings): void {
   document.documentElement.lang = language;
   document.documentElement.dataset.theme = theme;
-}
-
-function browserLanguage(): LanguageCode {
-  const languages = navigator.languages.map((tag) => tag.toLowerCase().split("-")[0]);
-  return languages.flatMap((tag) => LANGUAGE_CODES.filter((code) => code === tag))[0] ?? "en";
 }

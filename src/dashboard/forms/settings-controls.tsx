@@ -112,7 +112,7 @@ export function Control(props: ControlProps) {
           <input
             {...common}
             value={text}
-            placeholder={String(standard || schema.examples?.[0] || "")}
+            placeholder={texts.example(String(standard || schema.examples?.[0] || ""))}
             autocomplete="off"
             list={suggestions && `${id}-list`}
             onInput={({ currentTarget }) => changeText(currentTarget.value)}

@@ -5,6 +5,7 @@ import { KINDS, type Kind } from "#base/readings/kind";
 import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/advice-rule";
+import { adviceIn } from "#office/settings/shared/ready-rules";
 import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
 import { optionalText } from "../texts/optional-text.ts";
@@ -21,6 +22,8 @@ export interface SettingsTexts {
   /** The text for a mistake that a node found. */
   mistake(mistake: InputMistake): string;
   word(word: unknown): string;
+  /** An example of the schema. Only advice is translated. */
+  example(text: string): string;
   /** A value as people read it. "" if there is none. */
   value(schema: FormSchema, path: string, value: unknown): string;
 }
@@ -73,5 +76,6 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
         return word(value);
     }
   };
-  return { t, field, mistake, word, value: valueText };
+  const example = (text: string) => adviceIn(settings.language, text);
+  return { t, field, mistake, word, example, value: valueText };
 }

@@ -11,7 +11,8 @@ import { useForm } from "../forms/form-context.ts";
 import { type FormSchema, typeOfItem } from "../forms/form-schema.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
-import { useLocale } from "../texts/locale.ts";
+import { authorName } from "../texts/author-name.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly schema: FormSchema;
@@ -24,6 +25,7 @@ const CONFLICT_MS_MAX = 7 * 24 * 3_600_000;
 
 /** Changes that lost against one made at the same time, and keys that this Pi does not apply. */
 export function Conflicts({ schema, stored, save }: Props) {
+  const tCommon = useTexts("common");
   const { office, texts } = useForm();
   const locale = useLocale();
   const { language } = locale.settings;
@@ -41,7 +43,12 @@ export function Conflicts({ schema, stored, save }: Props) {
       {lost.map(({ key, value, who, at, winner }) => (
         <section class="panel conflict" key={`${key} ${at}`}>
           <p role="status">
-            {texts.t("lost", { who, when: time(at), winner, applied: text(key, applied(key)) })}
+            {texts.t("lost", {
+              who: authorName(who, tCommon),
+              when: time(at),
+              winner: authorName(winner, tCommon),
+              applied: text(key, applied(key)),
+            })}
           </p>
           <p>
             <b>{texts.field(key, "").title}</b>: {text(key, value)}

@@ -9,6 +9,7 @@ import { useTimedText } from "../browser/use-now.ts";
 import { change, errorText } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
+import { authorName } from "../texts/author-name.ts";
 import type { LocaleFormat } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -244,8 +245,8 @@ function concurrentText(
 ): string {
   const changes = concurrent.map(({ value, by }) =>
     typeof value === "number"
-      ? t("alsoSet", { value: format.temperature(value), by })
-      : t("alsoCleared", { by }),
+      ? t("alsoSet", { value: format.temperature(value), by: authorName(by, t) })
+      : t("alsoCleared", { by: authorName(by, t) }),
   );
   return changes.join("; ");
 }
@@ -256,5 +257,5 @@ function whoSet(
   t: TFunction<"common">,
 ): string {
   if (owner !== undefined) return t("phoneOf", { owner });
-  return anonymous || isIpAddress(who) ? t("visitor") : who;
+  return anonymous || isIpAddress(who) ? t("visitor") : authorName(who, t);
 }
