@@ -45,6 +45,18 @@ globalThis.explore = {
     ...new Set(visible("body *").map((one) => `${shapeOf(one.parentElement)} > ${shapeOf(one)}`)),
   ],
 
+  /** The texts for the eye and for screen readers, without commands. */
+  texts() {
+    const elements = [
+      ...document.querySelectorAll("title, body :not(script, noscript, code, pre)"),
+    ];
+    const texts = elements.flatMap((element) => [
+      ...[...element.childNodes].filter((node) => node instanceof Text).map((node) => node.data),
+      ...["aria-label", "title", "alt", "placeholder"].map((name) => element.getAttribute(name)),
+    ]);
+    return [...new Set(texts.filter(Boolean))];
+  },
+
   press(name) {
     const button = buttons().find((one) => nameOf(one) === name);
     button?.click();

@@ -55,6 +55,7 @@ type Pis = readonly [lab: MemoryPi, reception: MemoryPi, meeting: MemoryPi];
 
 /** The names that a page may shorten. It must show all other texts whole. */
 export const LONG_NAMES: readonly string[] = Object.values(NAMES.bad).flat();
+export const ALL_NAMES: readonly string[] = [...LONG_NAMES, ...Object.values(NAMES.good).flat()];
 
 /** Starts the office and serves its page. `prepare` is for each tab, before it loads the page. */
 export async function serveOffice(context: TestContext, state: OfficeState) {

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Browser } from "playwright-core";
+import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { node } from "../../support/api-fake-office.ts";
 import { AS_ADMINISTRATOR, serveFake } from "../../support/api-harness.ts";
 import { BookedOffice, LONG_TITLE } from "../booked-office.ts";
@@ -22,8 +23,10 @@ export const SCREENS = {
 export interface Combination {
   readonly screen: keyof typeof SCREENS;
   readonly theme: "light" | "dark";
-  readonly language: "en" | "pt";
+  readonly language: LanguageCode;
   readonly state: OfficeState;
+  /** A further check of each page and dialog. */
+  readonly moreFaults?: (tab: Inspector) => Promise<string[]>;
 }
 
 /** The page of a room that does not exist. A view that comes after it begins anew. */
@@ -121,7 +124,7 @@ class Tour {
     const page = await this.browser.newPage({
       viewport: SCREENS[screen],
       colorScheme: theme,
-      locale: language === "en" ? "en-GB" : "pt-PT",
+      locale: language === "en" ? "en-GB" : LANGUAGE_TAGS[language],
       timezoneId: "UTC",
       reducedMotion: "reduce",
       acceptDownloads: false,
@@ -168,6 +171,7 @@ class Tour {
     const isNew = this.shapes.size > knownCount;
 
     const found = await tab.layoutFaults(GIVEN_NAMES);
+    found.push(...((await this.combination.moreFaults?.(tab)) ?? []));
     if (isNew) found.push(...(await tab.axeFaults()));
     const fresh = found.filter((fault) => !this.faults.has(fault));
     for (const fault of fresh) this.faults.set(fault, place);

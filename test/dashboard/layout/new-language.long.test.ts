@@ -1,0 +1,68 @@
+// Follows `src/locales/README.md` in a copy of the project, and runs `pseudo-tour.ts` there.
+import { execFileSync } from "node:child_process";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import test from "node:test";
+import { build } from "esbuild";
+import { repository, skip } from "../chromium.ts";
+import { PSEUDO_TAG, pseudoCatalogue } from "./pseudo-language.ts";
+
+const COPIED = ["src", "firmware-bridge", "test", "scripts", "package.json", "tsconfig.json"];
+const LINKED = ["node_modules", "dist/node_modules"];
+const TOUR = "dist/build/pseudo-tour.js";
+
+function edit(path: string, change: (text: string) => string): void {
+  writeFileSync(path, change(readFileSync(path, "utf8")));
+}
+
+function addLanguage(copy: string): void {
+  const folder = join(copy, "src/locales", PSEUDO_TAG);
+  cpSync(join(copy, "src/locales/en"), folder, { recursive: true });
+  for (const file of readdirSync(folder)) {
+    edit(join(folder, file), (text) => JSON.stringify(pseudoCatalogue(JSON.parse(text))));
+  }
+
+  edit(join(copy, "src/base/language/languages.ts"), (text) =>
+    text.replace('en: "en",', `$&\n  "${PSEUDO_TAG}": "${PSEUDO_TAG}",`),
+  );
+}
+
+test("catalogues and one line add a language", { skip }, async (context) => {
+  const copy = mkdtempSync(join(tmpdir(), "watercooler-language-"));
+  context.after(() => rmSync(copy, { recursive: true, force: true }));
+  const original = (path: string) => join(repository(), path);
+  for (const path of COPIED) cpSync(original(path), join(copy, path), { recursive: true });
+  mkdirSync(join(copy, "dist"));
+  for (const path of LINKED.filter((one) => existsSync(original(one)))) {
+    symlinkSync(original(path), join(copy, path));
+  }
+  // With this variable, the tour would report in the runner's binary format.
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
+  const run = (...args: string[]) =>
+    execFileSync(process.execPath, args, { cwd: copy, env, stdio: "inherit" });
+
+  addLanguage(copy);
+  run("scripts/build.mjs", "--without-tests");
+  await build({
+    absWorkingDir: copy,
+    entryPoints: ["test/dashboard/layout/pseudo-tour.ts"],
+    outfile: TOUR,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    packages: "external",
+  });
+
+  run(TOUR, ...process.argv.slice(2));
+});
