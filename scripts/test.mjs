@@ -81,6 +81,9 @@ if (suite === "all") {
 // separate suites download anything.
 if (!isSeparate) delete process.env.NODE_EXTRA_CA_CERTS;
 
+// Commands write times and numbers as the locale says.
+process.env.LC_ALL = "C.UTF-8";
+
 // Loading the program takes longer than most quick tests, so those of one folder share a process.
 const jobs = new Map();
 for (const name of names) {

@@ -4,6 +4,7 @@ import { deviceSchema } from "#office/devices/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
 import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "./cli.ts";
+import { terminalFormats } from "./format.ts";
 import { roomNames } from "./room-names.ts";
 
 /** The changes that have a sentence, each with it. Settings keep the keys that commands take. */
@@ -16,6 +17,7 @@ export async function withSentences<C extends AuthoredChange>(cli: Cli, changes:
   ]);
   const sentences = changeSentences(changes, {
     language: "en",
+    locale: terminalFormats("LC_NUMERIC").locale,
     degrees,
     room,
     pi: (id) => pis.find((one) => one.id === id)?.name,

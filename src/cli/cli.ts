@@ -1,9 +1,9 @@
+import type { Degrees } from "#base/language/degrees";
 import { visibleJson } from "#base/text/visible-text";
 import { selfSchema } from "#office/status/schemas";
 import type { NodeClient } from "./client.ts";
 import { apiClient, type NodeApiOptions } from "./connect.ts";
 import type { CliDeps } from "./deps.ts";
-import type { Degrees } from "./format.ts";
 import { type Cell, type Column, table, terminalOf } from "./table.ts";
 
 /** One run of a command: the program's surroundings, and what its common options ask for. */

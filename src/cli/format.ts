@@ -1,3 +1,5 @@
+import { type Degrees, fromCelsius } from "#base/language/degrees";
+import { Formats, onThisClock } from "#base/language/formats";
 import { isUnit, UNITS } from "#base/readings/kind";
 import type { Switched } from "#base/readings/output";
 import { nameOfRoomKey } from "#base/text/room-name";
@@ -6,6 +8,13 @@ import { explainInEnglish, type Reason } from "#office/control/shared/output-rea
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
 const DAY_S = 86_400;
+
+/** The formats of the terminal. "de_DE.UTF-8" is the locale de-DE, and "C" is none. */
+export function terminalFormats(category: "LC_TIME" | "LC_NUMERIC"): Formats {
+  const { LC_ALL, LANG, [category]: own } = process.env;
+  const [name] = (LC_ALL || own || LANG || "C").split(/[.@]/);
+  return new Formats("en", name?.replace("_", "-"));
+}
 
 /** A duration in its largest fitting unit, such as "5 min" or "3 days". */
 export function duration(seconds: number): string {
@@ -27,28 +36,31 @@ export function localTime(iso: string): string {
 }
 
 export function localDate(at: Date): string {
-  const parts = [at.getFullYear(), at.getMonth() + 1, at.getDate()];
-  return parts.map((part) => String(part).padStart(2, "0")).join("-");
+  return terminalFormats("LC_TIME").date(onThisClock(at), "digits");
 }
 
 export function localClock(at: Date): string {
-  return at.toTimeString().slice(0, "00:00".length);
+  return terminalFormats("LC_TIME").time(onThisClock(at));
 }
 
 export function localSeconds(at: Date): string {
-  return at.toTimeString().slice(0, "00:00:00".length);
+  const time = terminalFormats("LC_TIME").time(onThisClock(at), "second");
+  // All times have one width, for columns.
+  return time.replace(/^\d\b/, " $&");
 }
-
-/** The unit of temperatures for people. The API always uses °C. */
-export type Degrees = "C" | "F";
 
 /** A value with the symbol of its unit. A newer node can send a unit that is unknown here. */
 export function quantity(value: number | boolean, unit: string, degrees: Degrees = "C"): string {
   if (typeof value === "boolean") return value ? "yes" : "no";
-  if (unit === "degC" && degrees === "F") return quantity(value * 1.8 + 32, "°F");
+  if (unit === "degC" && degrees === "F") return quantity(fromCelsius(value, degrees), "°F");
   const { symbol, decimals } = isUnit(unit) ? UNITS[unit] : { symbol: unit, decimals: 1 };
-  const scale = 10 ** decimals;
-  return `${Math.round(value * scale) / scale} ${symbol}`.trim();
+  return `${terminalFormats("LC_NUMERIC").number(value, decimals)} ${symbol}`.trim();
+}
+
+/** Whether the sentences of the API fit the reader: they have °C and no locale. */
+export function isAsThePiWrites(degrees: Degrees): boolean {
+  const locale = terminalFormats("LC_TIME").locale ?? terminalFormats("LC_NUMERIC").locale;
+  return degrees === "C" && locale === undefined;
 }
 
 /** Why an output is on or off, with the temperatures in the office's unit. */
@@ -59,7 +71,7 @@ export function whyText(
 ): string {
   // The Pi's own sentence also covers reasons that only a newer Pi knows.
   const hasTemperature = reason !== undefined && "kind" in reason && reason.kind === "temperature";
-  if (degrees === "C" || !hasTemperature) return because;
+  if (!hasTemperature || isAsThePiWrites(degrees)) return because;
   return explainInEnglish(reason, state, (degC) => quantity(degC, "degC", degrees));
 }
 

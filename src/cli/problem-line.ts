@@ -1,7 +1,8 @@
+import type { Degrees } from "#base/language/degrees";
 import type { Problem } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
 import type { AccessDocument } from "#office/access/schemas";
-import { type Degrees, quantity } from "./format.ts";
+import { quantity } from "./format.ts";
 import type { Cell } from "./table.ts";
 
 /** More problems are only counted. */

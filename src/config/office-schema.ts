@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { LOCALE_PATTERN } from "#base/language/formats";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { canBeOfficeNetwork, isSubnet } from "#base/network/private-networks";
 import { ROOM_KINDS, targetRange } from "#base/readings/kind";
@@ -82,6 +83,8 @@ const dayPart = v.pipe(
   v.transform(dayPartOf),
 );
 
+const LOCALE_ALLOWED = "a locale such as en-US";
+
 const office = mapping({
   language: optional(
     oneOf(LANGUAGE_CODES),
@@ -93,6 +96,15 @@ const office = mapping({
     "C",
     "The unit of temperatures in answers, on the page and on the command line. On the " +
       "page, everybody can choose the other one.",
+  ),
+  locale: optional(
+    v.pipe(
+      v.string(LOCALE_ALLOWED),
+      v.regex(LOCALE_PATTERN, LOCALE_ALLOWED),
+      v.examples(["en-US"]),
+    ),
+    "How chats and alerts write times, dates and numbers, such as `en-US` for 2:30 PM. " +
+      "The page follows the browser, and commands follow `LANG`. Default: 24 hours.",
   ),
   time_zone: optional(
     timeZone,

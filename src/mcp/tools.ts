@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
+import { Formats } from "#base/language/formats";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { described, list } from "#feature/fields";
@@ -125,7 +126,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       if (progress !== null) {
         throw new Error(`the report is ${Math.floor(100 * progress)} % done: call this tool again`);
       }
-      const findings = findingSentences(report, "en");
+      const findings = findingSentences(report, new Formats("en"));
       const { heat_map: _, ...total } = report.office;
       const rows = report.rooms.map(({ heat_map: _, ...row }) => row);
       rows.sort((one, other) => (other[order] ?? -1) - (one[order] ?? -1));

@@ -31,7 +31,11 @@ export async function openPage(
   options: ContextOptions = {},
 ): Promise<OpenedPage> {
   assert.ok(browser);
-  const session = await browser.newContext({ viewport: { width: 1_100, height: 900 }, ...options });
+  const session = await browser.newContext({
+    viewport: { width: 1_100, height: 900 },
+    locale: "en-GB",
+    ...options,
+  });
   context.after(() => session.close());
   const page = await session.newPage();
   page.setDefaultTimeout(WAIT_MS_MAX * 4);

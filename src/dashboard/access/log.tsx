@@ -55,6 +55,7 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
   const texts = settingsTexts(locale);
   const sentences = changeSentences(changes, {
     language: locale.settings.language,
+    locale: locale.format.formats.locale,
     degrees: locale.settings.degrees,
     room: roomName,
     pi: (id) => office.nodes.get(id)?.name,

@@ -3,18 +3,14 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** Says that the demo's values are from a file, and that their dates are not the real ones. */
 export function RecordingNote({ recording }: { readonly recording: RecordingDocument }) {
-  const { settings } = useLocale();
+  const { format } = useLocale();
   const t = useTexts("demo");
   const { file, shifted_days: days, ends_at: end } = recording;
-  const span = Math.abs(days).toLocaleString(settings.language, {
+  const span = Math.abs(days).toLocaleString(format.formats.wordsLocale, {
     style: "unit",
     unit: "day",
     unitDisplay: "long",
   });
-  const last = new Date(end).toLocaleString(settings.language, {
-    dateStyle: "medium",
-    timeStyle: "short",
-    hourCycle: "h23",
-  });
+  const last = format.dateTime(end);
   return <p class="recording-note">{t("recording", { file, span, end: last })}</p>;
 }

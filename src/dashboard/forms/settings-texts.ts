@@ -44,9 +44,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   const word = (one: unknown) => {
     const text = String(one);
     const day = (RULE_DAYS as readonly string[]).indexOf(text);
-    // 1 January 2024 was a Monday.
-    if (day >= 0)
-      return new Date(2024, 0, 1 + day).toLocaleString(settings.language, { weekday: "short" });
+    if (day >= 0) return format.formats.weekday(day, "short");
 
     const language = LANGUAGE_CODES.find((code) => code === text);
     if (language !== undefined) return languageName(language);
@@ -65,6 +63,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
     }
     const kind = kindOfSetting(path);
     if (kind && typeof value === "number") return format.mean(kind, format.toUserUnit(kind, value));
+    if (/^\d\d?:\d\d(-\d\d?:\d\d)?$/.test(String(value))) return format.hours(String(value));
     switch (controlFor(schema, name, value)) {
       case "switch":
         return isYes(value) ? t("yes") : t("no");

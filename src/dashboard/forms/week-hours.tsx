@@ -12,11 +12,10 @@ interface Props {
 export function WeekHours({ days, change }: Props) {
   const locale = useLocale();
   const texts = settingsTexts(locale);
-  const names = new Intl.DateTimeFormat(locale.settings.language, { weekday: "long" });
   const usual = WEEKDAYS.map((day) => days[day]).find((one) => one !== "closed") ?? "08:00-18:00";
   const rows = WEEKDAYS.map((day, at) => {
     // The year 2024 began on a Monday.
-    const name = names.format(new Date(2024, 0, 1 + at));
+    const name = locale.format.formats.weekday(at, "long");
     const isOpen = days[day] !== "closed";
     const set = (hours: string) => change({ ...days, [day]: hours });
     // A time input has no 24:00, and is empty while somebody types.

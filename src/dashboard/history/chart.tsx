@@ -1,5 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import type uPlot from "uplot";
+import { onThisClock } from "#base/language/formats";
 import { isBooleanKind } from "#base/readings/kind";
 import { Shared, useShared } from "../browser/shared.ts";
 import type { ReadingKind } from "../texts/format.ts";
@@ -92,7 +93,7 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
   // A canvas does not resolve CSS variables.
   const resolve = (colour: string) =>
     colour.startsWith("var") ? style.getPropertyValue("--accent") : colour;
-  const { t, format, settings } = locale;
+  const { t, format } = locale;
   const text = (raw?: number | null) => (typeof raw === "number" ? format.mean(kind, raw) : "–");
   const value = (_: uPlot, raw: number | null) => text(raw);
   // While nobody points at the chart, these are the extremes of the whole period.
@@ -125,22 +126,19 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
     grid: { stroke: gridColour, width: 1 },
     ticks: { stroke: gridColour },
   };
-  const clock = new Intl.DateTimeFormat(settings.language, {
-    hour: "2-digit",
-    minute: "2-digit",
-    hourCycle: "h23",
-  });
-  const date = new Intl.DateTimeFormat(settings.language, { day: "numeric", month: "short" });
+  const { formats } = format;
   const isLong = span[1] - span[0] > 2 * DAY_S;
   const incrs = isLong ? LABEL_DAYS.map((n) => n * DAY_S) : LABEL_MINUTES.map((n) => n * 60);
   const timeLabels = (_: uPlot, times: number[]) =>
-    times.map((second) => (isLong ? date : clock).format(second * 1_000));
+    times.map((second) => formats[isLong ? "date" : "time"](onThisClock(second * 1_000)));
+  const valueLabels = (_: uPlot, all: number[]) =>
+    all.map((one) => (bars ? text(one) : formats.number(one, 3)));
   return {
     series,
     bands,
     axes: [
-      { ...axis, values: timeLabels, incrs },
-      { ...axis, size: 56, ...(bars && { values: (_: uPlot, all: number[]) => all.map(text) }) },
+      { ...axis, values: timeLabels, incrs, space: formats.has12Hours ? 70 : 50 },
+      { ...axis, size: 56, values: valueLabels },
     ],
     scales: { x: { time: true, min: span[0], max: span[1] }, y: bars ? { range: [0, 1] } : {} },
     cursor: { y: false },

@@ -1,3 +1,4 @@
+import { onThisClock } from "#base/language/formats";
 import type { HistorySpaceDocument } from "#office/history/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -7,12 +8,12 @@ const REFRESH_MS = 600_000;
 
 /** How far back this Pi's history reaches, and how long its space will last. */
 export function SpaceNote() {
-  const { language } = useLocale().settings;
+  const { formats } = useLocale().format;
   const t = useTexts("history-space");
   const [space] = usePolled<HistorySpaceDocument | null>("/v1/history/space", REFRESH_MS, null);
   if (space === null) return null;
 
-  const dateOf = (at: string) => new Date(at).toLocaleDateString(language, { dateStyle: "long" });
+  const dateOf = (at: string) => formats.date(onThisClock(at), "dayAndYear");
   const { since, minutes_since: minutes, outlook } = space;
   const count = space.days_left ?? 0;
   const sentences = [

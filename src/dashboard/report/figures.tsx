@@ -31,15 +31,13 @@ const EMPTY_PARTS: Partial<Record<Column, Extract<keyof ReportFigures, `${string
 
 /** The totals, the charts and the table of rooms. Figures that no room has are left out. */
 export function Figures({ report }: { readonly report: ReportDocument }) {
-  const { settings } = useLocale();
+  const { formats } = useLocale().format;
   const tCommon = useTexts("common");
   const t = useTexts("report");
   const [order, setOrder] = useState<Column | "name">("name");
   const columns = COLUMNS.filter((column) => report.office[column] !== null);
   const headings = columns.map((column): Option<typeof order> => [column, t(`columns.${column}`)]);
-  const names = new Intl.DateTimeFormat(settings.language, { weekday: "long" });
-  // The year 2024 began on a Monday.
-  const weekdays = report.office.heat_map.map((_, day) => names.format(new Date(2024, 0, day + 1)));
+  const weekdays = report.office.heat_map.map((_, day) => formats.weekday(day, "long"));
   const axes = { weekdays, hours: shownHours(report.office) };
   const hasUse = columns.includes("use");
   const rank = (row: ReportFigures) =>

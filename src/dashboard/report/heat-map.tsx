@@ -1,6 +1,6 @@
 import { groupBy } from "#base/group-by";
 import type { ReportFigures } from "#office/report/schemas";
-import { useTexts } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** Shades of the heat map, besides that of an empty hour. */
 const SHADES = 5;
@@ -23,6 +23,7 @@ interface HeatMapProps {
 
 /** One path for each shade, so that 300 rooms stay fast. An hour without data is struck out. */
 export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
+  const { formats } = useLocale().format;
   const t = useTexts("report");
   const cells = figures.heat_map.flatMap((day, y) =>
     hours.map((hour, x) => ({ x, y, share: day[hour] ?? null })),
@@ -30,7 +31,8 @@ export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
   const shades = groupBy(cells, ({ share }) => (share === null ? -1 : Math.ceil(share * SHADES)));
   const [top] = cells.filter(({ share }) => share).sort((a, b) => (b.share ?? 0) - (a.share ?? 0));
   const unused = t(`legend.${shades.has(0) ? "empty" : "gap"}`);
-  const label = top ? t("busiest", { when: `${weekdays[top.y]} ${hours[top.x]}:00` }) : unused;
+  const hourOf = (x: number) => formats.hours(`${hours[x]}:00`);
+  const label = top ? t("busiest", { when: `${weekdays[top.y]} ${hourOf(top.x)}` }) : unused;
   const size = `0 0 ${hours.length} ${weekdays.length}`;
   return (
     <svg class="heat-map" viewBox={size} preserveAspectRatio="none" role="img" aria-label={label}>
@@ -45,14 +47,19 @@ export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
 
 /** The large heat map, with its axes and its key. */
 export function WeekChart(map: HeatMapProps) {
+  const { formats } = useLocale().format;
   const t = useTexts("report");
-  const axis = (labels: readonly string[]) => labels.map((one) => <span key={one}>{one}</span>);
+  const axis = (labels: readonly string[]) => labels.map((one, at) => <span key={at}>{one}</span>);
+  // "10 AM" is wider than its column. Phones hide the first label, the third, and so on.
+  const hours = map.hours.map((hour, at) =>
+    formats.has12Hours && at % 4 !== 1 ? "" : formats.hour(hour),
+  );
   return (
     <div class="panel use-week">
       <h3>{t("week")}</h3>
       <p class="weekdays">{axis(map.weekdays.map((day) => day.slice(0, 3)))}</p>
       <HeatMap {...map} />
-      <p class="day-hours">{axis(map.hours.map(String))}</p>
+      <p class="day-hours">{axis(hours)}</p>
       <p class="shades note">
         {t("legend.empty")} <i /> {t("legend.full")} <i class="gap" /> {t("legend.gap")}
       </p>

@@ -1,6 +1,6 @@
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import type { Formats } from "#base/language/formats";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
@@ -31,7 +31,7 @@ interface Props {
 
 /** The report of a week or a month, for the screen and for paper. */
 export function ReportView({ office, period, floor }: Props) {
-  const { settings } = useLocale();
+  const { formats } = useLocale().format;
   const t = useTexts("common");
   const tReport = useTexts("report");
   const [opening, setOpening] = useState("last-week");
@@ -50,7 +50,7 @@ export function ReportView({ office, period, floor }: Props) {
   const shown = named(report?.period ?? query.get("period") ?? "");
   const newest = named(`this-${length}`);
   const isRunning = shown?.name === newest?.name;
-  const titleOf = useMemo(() => periodTitles(settings.language), [settings.language]);
+  const titleOf = useMemo(() => periodTitles(formats), [formats]);
   const periods = useMemo(() => {
     const all: Option[] = [];
     for (let one = newest; one && all.length < PERIODS[length]; one = named(one.previous))
@@ -124,7 +124,7 @@ export function ReportView({ office, period, floor }: Props) {
 }
 
 function Contents({ report }: { readonly report: ReportDocument }) {
-  const { format, settings } = useLocale();
+  const { format } = useLocale();
   const tReport = useTexts("report");
   const { progress, limits } = report;
   if (progress !== null) {
@@ -138,7 +138,7 @@ function Contents({ report }: { readonly report: ReportDocument }) {
     ...found,
     rooms: found.rooms.map((one) => ({ ...one, name: roomText(one.room, one.name) })),
   }));
-  const sentences = findingSentences({ ...report, findings }, settings.language);
+  const sentences = findingSentences({ ...report, findings }, format.formats);
   if (!report.office.data) return <p class="empty">{sentences}</p>;
   const items = sentences.map((one) => <li key={one}>{one.replace(/ ([h%]\))/g, "\u00a0$1")}</li>);
   const warm = format.quantity("temperature", limits.too_warm_degc);
@@ -174,17 +174,9 @@ function useReport(path: string): WriteResult<ReportDocument> | undefined {
 }
 
 /** Gives periods in UTC titles such as "December 2026" or "14 Dec – 20 Dec 2026". */
-function periodTitles(language: LanguageCode): (period: ReportPeriod) => string {
-  const formatOf = (parts: Intl.DateTimeFormatOptions) =>
-    new Intl.DateTimeFormat(language === "en" ? "en-GB" : LANGUAGE_TAGS[language], {
-      ...parts,
-      timeZone: "UTC",
-    });
-  const month = formatOf({ month: "long", year: "numeric" });
-  const first = formatOf({ day: "numeric", month: "short" });
-  const last = formatOf({ day: "numeric", month: "short", year: "numeric" });
+function periodTitles(formats: Formats): (period: ReportPeriod) => string {
   return ({ name, fromMs, toMs }) =>
     name.includes("W")
-      ? `${first.format(fromMs)} – ${last.format(toMs - 1)}`
-      : month.format(fromMs);
+      ? `${formats.date(fromMs)} – ${formats.date(toMs - 1, "dayAndYear")}`
+      : formats.date(fromMs, "month");
 }

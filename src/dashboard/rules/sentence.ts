@@ -53,7 +53,7 @@ export function ruleSentence(
     room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom"),
     days &&
       t("rules.onDays", { days: list(RULE_DAYS.filter((day) => days.includes(day)).map(word)) }),
-    hours && (hours === "working" ? word(hours) : hours.replace("-", "–")),
+    hours && (hours === "working" ? word(hours) : format.hours(hours)),
     list(actions.flatMap((action) => action || [])),
   ];
   return parts

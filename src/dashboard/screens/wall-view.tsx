@@ -208,7 +208,7 @@ function columnsFor(tiles: number, ratio: number): number {
 function useNight(rooms: readonly Received<RoomDocument>[]): boolean {
   const isAnyTaken = rooms.some(({ occupancy }) => occupancy.occupied === true);
   const { settings, format } = useLocale();
-  const hour = useTimedText(() => format.officeClock(nodeNowMs()).slice(0, 2));
+  const hour = useTimedText(() => String(format.officeHour()));
   const isLate = Number(hour) >= NIGHT_FROM_H || Number(hour) < NIGHT_TO_H;
   const isNight = isLate && !isAnyTaken;
   useEffect(() => {

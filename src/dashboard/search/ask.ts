@@ -65,8 +65,9 @@ export function useQuestions(locale: Locale) {
   return { answer, suggestions, offer, ask, complete, accept };
 }
 
-function queryOf(question: string, { settings: { language, degrees } }: Locale) {
-  return new URLSearchParams({ q: question, language, degrees });
+function queryOf(question: string, { settings: { language, degrees }, format }: Locale) {
+  const { locale, wordsLocale } = format.formats;
+  return new URLSearchParams({ q: question, language, degrees, locale: locale ?? wordsLocale });
 }
 
 async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
@@ -126,12 +127,12 @@ async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
 }
 
 /** Adds what the room's thermostat does now, if it has one. */
-async function withThermostat(done: string, room: string, { format, settings }: Locale) {
+async function withThermostat(done: string, room: string, { format }: Locale) {
   const degrees = (one: number) => format.quantity("temperature", one);
   const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
   const thermostat = all?.find((one) => one.room === room);
   if (thermostat === undefined) return done;
   const { explainThermostat } = await import("#office/thermostats/shared/states");
-  const why = explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees });
+  const why = explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees });
   return `${done}. ${why}`;
 }

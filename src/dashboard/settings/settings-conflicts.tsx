@@ -28,9 +28,7 @@ export function Conflicts({ schema, stored, save }: Props) {
   const tCommon = useTexts("common");
   const { office, texts } = useForm();
   const locale = useLocale();
-  const { language } = locale.settings;
-  const time = (at: string) =>
-    new Date(at).toLocaleString(language, { dateStyle: "medium", timeStyle: "short" });
+  const time = (at: string) => locale.format.dateTime(at);
   const applied = (key: string) => valueAt(stored.values, key.split("."));
   const text = (key: string, value: unknown): string => {
     if (isMapping(value)) return ruleSentence(value, office, locale, texts);

@@ -17,7 +17,7 @@ interface Props {
 /** The office's working hours and holidays. */
 export function WeekSettings({ schema, values, change }: Props) {
   const { texts, mistakes } = useForm();
-  const { language } = useLocale().settings;
+  const { wordsLocale } = useLocale().format.formats;
   const [next, setNext] = useState({ first: "", last: "", isYearly: false });
   const standard = (day: string) => schema.properties?.[day]?.default;
   const days = Object.fromEntries(WEEKDAYS.map((day) => [day, values[day] ?? standard(day)]));
@@ -36,7 +36,7 @@ export function WeekSettings({ schema, values, change }: Props) {
   };
   const dateText = (date: string) =>
     // A yearly date is shown without its year. The year 2000 has a 29 February.
-    new Date(`${date.padStart(10, "2000-")}T12:00`).toLocaleDateString(language, {
+    new Date(`${date.padStart(10, "2000-")}T12:00`).toLocaleDateString(wordsLocale, {
       day: "numeric",
       month: "long",
       year: date.length > 5 ? "numeric" : undefined,

@@ -1,9 +1,10 @@
 import type { TFunction } from "i18next";
-import type { LanguageCode } from "#base/language/languages";
-import { LANGUAGE_TAGS } from "#base/language/languages";
+import { fromCelsius, toCelsius } from "#base/language/degrees";
+import { Formats, onThisClock } from "#base/language/formats";
 import type { Unit } from "#base/readings/kind";
 import { isBooleanKind, KINDS, UNITS, unitOf } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
+import { DAY_MS } from "#base/time/time";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { PageSettings } from "../browser/preferences.ts";
@@ -13,13 +14,11 @@ export type ReadingKind = ReadingDocument["kind"];
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
 const DAY_S = 86_400;
-const WEEKDAY_AGE_MS_MAX = 6 * DAY_S * 1_000;
+const WEEKDAY_AGE_MS_MAX = 6 * DAY_MS;
 /** A no-break space keeps a number and its unit on one line. */
 const GAP = "\u00a0";
-const FAHRENHEIT_PER_CELSIUS = 1.8;
-const FAHRENHEIT_AT_FREEZING = 32;
 
-/** Formats numbers, units and times for the user's language and temperature unit. */
+/** Formats numbers, units and times for the user's language, browser and temperature unit. */
 export type LocaleFormat = ReturnType<typeof createFormat>;
 
 export function createFormat(
@@ -27,34 +26,22 @@ export function createFormat(
   t: TFunction<"common">,
   zone?: string,
 ) {
-  const numbers = new Map<number, Intl.NumberFormat>();
-  const number = (value: number, digits: number) => {
-    const formatter = numbers.get(digits) ?? numberFormat(language, digits);
-    numbers.set(digits, formatter);
-    // Shows -0.0 as 0.0.
-    return formatter.format(value).replace(/^-(0(?:[.,]0+)?)$/, "$1");
-  };
+  const formats = new Formats(language, navigator.language);
+  const number = (value: number, digits: number) => formats.fixed(value, digits);
   const toUserUnit = (kind: ReadingKind, value: number) =>
-    kind === "temperature" && degrees === "F"
-      ? value * FAHRENHEIT_PER_CELSIUS + FAHRENHEIT_AT_FREEZING
-      : value;
+    kind === "temperature" ? fromCelsius(value, degrees) : value;
   const unit = (name: Unit) => (name === "degC" ? `°${degrees}` : UNITS[name].symbol);
+  const date = (local: Date) => formats.date(local);
+  const day = (local: Date) => formats.weekday((local.getUTCDay() + 6) % 7, "short");
+  const clockText = (local: Date, dayText: typeof day, known = onThisClock(nodeNowMs())) => {
+    const time = formats.time(local).replace(/ /g, GAP);
+    return isSameDay(local, known) ? time : `${dayText(local)} ${time}`;
+  };
   // Made when needed: the first one takes a phone 0.1 s, and the start page has no dates.
-  let dates: Intl.DateTimeFormat | undefined;
-  let days: Intl.DateTimeFormat | undefined;
-  const date = (at: Date) => {
-    dates ??= new Intl.DateTimeFormat(language, { day: "numeric", month: "short" });
-    return dates.format(at);
-  };
-  const day = (at: Date) => {
-    days ??= new Intl.DateTimeFormat(language, { weekday: "short" });
-    return days.format(at);
-  };
-  let officeDates: Intl.DateTimeFormat | undefined;
+  let zoned: Intl.DateTimeFormat | undefined;
   const inOffice = (at: string | number) => {
-    officeDates ??= zonedFormat(zone);
-    const [date = "", time] = officeDates.format(new Date(at)).split(/,?\s/);
-    return { date, time };
+    zoned ??= zonedFormat(zone);
+    return new Date(`${zoned.format(new Date(at)).replace(/,?\s/g, " ")} UTC`);
   };
   const valueText = (kind: ReadingKind, value: number | boolean): string => {
     if (kind === "motion") return value === true ? t("motion") : t("noMotion");
@@ -64,31 +51,33 @@ export function createFormat(
     return number(toUserUnit(kind, value), KINDS[kind].decimals);
   };
   return {
+    formats,
     /** For example "12 s" or "5 min". */
     span,
     ago: (seconds: number) => (seconds < 3 ? t("justNow") : t("ago", { span: span(seconds) })),
     /** For example "09:41", or "Mon 09:41" if it was not today. */
-    clock: (at: string) => clockText(new Date(at), day),
+    clock: (at: string) => clockText(onThisClock(at), day),
     /** Like `clock`, but the date for a time so long ago that its weekday would mislead. */
     pastTime: (at: string) =>
       nodeNowMs() - Date.parse(at) < WEEKDAY_AGE_MS_MAX
-        ? clockText(new Date(at), day)
-        : date(new Date(at)),
+        ? clockText(onThisClock(at), day)
+        : date(onThisClock(at)),
     /** Like `clock` with the date in place of the weekday, and the year if it is another one. */
     dateTime: (at: string) =>
-      clockText(new Date(at), (one) => {
-        const isThisYear = one.getFullYear() === new Date(nodeNowMs()).getFullYear();
-        return isThisYear ? date(one) : `${date(one)} ${one.getFullYear()}`;
+      clockText(onThisClock(at), (one) => {
+        const isThisYear = one.getUTCFullYear() === new Date(nodeNowMs()).getFullYear();
+        return formats.date(one, isThisYear ? "day" : "dayAndYear");
       }),
     /** Like `clock`, in the office's time zone. It leaves out `knownDay`, by default today. */
-    officeClock: (at: string | number, knownDay?: string) => {
-      const { date, time = "" } = inOffice(at);
-      const isKnown = date === inOffice(knownDay ?? nodeNowMs()).date;
-      return isKnown ? time : `${day(new Date(date))} ${time}`;
-    },
-    isOfficeToday: (at: string) => inOffice(at).date === inOffice(nodeNowMs()).date,
+    officeClock: (at: string | number, knownDay?: string) =>
+      clockText(inOffice(at), day, inOffice(knownDay ?? nodeNowMs())),
+    isOfficeToday: (at: string) => isSameDay(inOffice(at), inOffice(nodeNowMs())),
+    /** The present hour in the office, from 0 to 23. */
+    officeHour: () => inOffice(nodeNowMs()).getUTCHours(),
+    /** A setting such as "08:00-18:00". */
+    hours: (setting: string) => formats.hours(setting).replace("-", "–"),
     /** For example "21 Dec". */
-    date: (at: string) => date(new Date(at)),
+    date: (at: string) => date(onThisClock(at)),
     /** The value without its unit. */
     value: valueText,
     unit,
@@ -103,8 +92,7 @@ export function createFormat(
         : `${number(value, KINDS[kind].decimals)} ${unit(unitOf(kind))}`,
     /** Converts a temperature to the user's unit. Other values stay the same. */
     toUserUnit,
-    toCelsius: (value: number) =>
-      degrees === "F" ? (value - FAHRENHEIT_AT_FREEZING) / FAHRENHEIT_PER_CELSIUS : value,
+    toCelsius: (value: number) => toCelsius(value, degrees),
     number,
   };
 }
@@ -116,29 +104,22 @@ function span(seconds: number): string {
   return `${Math.round(seconds / DAY_S)}${GAP}d`;
 }
 
-function clockText(at: Date, day: (at: Date) => string): string {
-  const two = (part: number) => String(part).padStart(2, "0");
-  const time = `${two(at.getHours())}:${two(at.getMinutes())}`;
-  const isToday = at.toDateString() === new Date(nodeNowMs()).toDateString();
-  return isToday ? time : `${day(at)} ${time}`;
+function isSameDay(one: Date, other: Date): boolean {
+  return Math.floor(one.getTime() / DAY_MS) === Math.floor(other.getTime() / DAY_MS);
 }
 
-/** Gives "12/21/2026, 09:41". An old browser may not know the zone, and then uses its own. */
+/**
+ * Gives "12/21/2026, 9:41 AM", which `Date` can read. `localDate` would add Temporal to the start
+ * page. An old browser may not know the zone, and then uses its own.
+ */
 function zonedFormat(timeZone: string | undefined): Intl.DateTimeFormat {
-  const style = { hourCycle: "h23", hour: "2-digit", minute: "2-digit" } as const;
+  const time = { hour: "numeric", minute: "2-digit" } as const;
   const days = { year: "numeric", month: "numeric", day: "numeric" } as const;
   try {
-    return new Intl.DateTimeFormat("en-US", { ...days, ...style, timeZone });
+    return new Intl.DateTimeFormat("en-US", { ...days, ...time, timeZone });
   } catch {
     return zonedFormat(undefined);
   }
-}
-
-function numberFormat(language: LanguageCode, digits: number): Intl.NumberFormat {
-  return new Intl.NumberFormat(LANGUAGE_TAGS[language], {
-    minimumFractionDigits: digits,
-    maximumFractionDigits: digits,
-  });
 }
 
 /** "Floor 2" comes before "Floor 10". Comparing 300 names is 20 times slower without a collator. */

@@ -14,14 +14,14 @@ const loadSentences = () => import("#office/thermostats/shared/states");
 
 /** Says on a card why an empty room is heated or cooled. */
 export function EmptyReason({ thermostat }: { readonly thermostat: ThermostatDocument }) {
-  const { format, settings } = useLocale();
+  const { format } = useLocale();
   const [sentences, setSentences] = useState<Awaited<ReturnType<typeof loadSentences>>>();
   useEffect(() => void loadSentences().then(setSentences, () => {}), []);
 
   const degrees = format.temperature;
   return (
     <span class="card-reason">
-      {sentences?.explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees })}
+      {sentences?.explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees })}
     </span>
   );
 }

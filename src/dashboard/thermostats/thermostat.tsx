@@ -31,7 +31,7 @@ interface Props {
 /** A room's thermostat and its week. The children are the room's values and its chart. */
 export function Thermostat({ office, room, thermostat, children }: RenderableProps<Props>) {
   const locale = useLocale();
-  const { t: tCommon, format, settings } = locale;
+  const { t: tCommon, format } = locale;
   const t = useTexts("week");
   const [error, setError] = useState("");
   const why = useRef<HTMLParagraphElement>(null);
@@ -80,7 +80,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
           </p>
         </div>
         <p class={isFault ? "because fault" : "because"} role="status" tabindex={-1} ref={why}>
-          {explainThermostat(thermostat, settings.language, { nowMs: nodeNowMs(), degrees })}
+          {explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees })}
         </p>
         {outputs
           .filter((one) => one.wanted === null || one.mode !== "automatic")

@@ -22,7 +22,7 @@ type Settings = { readonly values: { readonly week?: { readonly holidays?: reado
 
 /** The next seven days of a room, in the office's time zone. Each row also reads as a text. */
 export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }) {
-  const { format, settings } = useLocale();
+  const { format } = useLocale();
   const t = useTexts("week");
   const { hours, time_zone: zone, usual, usual_cooling = usual, saving, mode } = thermostat;
   const [office] = usePolled<Settings>("/v1/settings", MINUTE_MS, { values: {} });
@@ -41,7 +41,6 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
   const days = Array.from({ length: DAYS_AHEAD }, (_, at) => dayAt(at));
   const later = days.slice(WEEKDAYS.length).filter(({ isHoliday }) => isHoliday);
   const dates = later.slice(0, HOLIDAYS_MAX).map(({ noon }) => format.date(noon));
-  const weekdays = new Intl.DateTimeFormat(settings.language, { weekday: "short" });
   return (
     <section class={`panel room-week ${mode}`} aria-labelledby="week-title">
       <h3 id="week-title">{t("week")}</h3>
@@ -63,15 +62,15 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
           const style = { "--night": night, "--from": from, "--to": to < from ? DAY_MINUTES : to };
           return (
             <div key={noon} style={style}>
-              <dt>{at === 0 ? t("today") : weekdays.format(new Date(noon))}</dt>
-              <dd>{isHoliday ? <b>{t("holiday")}</b> : text.replace("-", "–")}</dd>
+              <dt>{at === 0 ? t("today") : format.formats.weekday(now.weekday + at, "short")}</dt>
+              <dd>{isHoliday ? <b>{t("holiday")}</b> : format.hours(text)}</dd>
             </div>
           );
         })}
       </dl>
       <p class="hours" aria-hidden="true">
-        {["0", "6", "12", "18", "24"].map((hour) => (
-          <span key={hour}>{hour}</span>
+        {[0, 6, 12, 18, 24].map((hour) => (
+          <span key={hour}>{format.formats.hour(hour)}</span>
         ))}
       </p>
       {dates.length > 0 && (

@@ -3,7 +3,9 @@
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import type { Catalogues } from "#base/language/catalogues";
-import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import { fromCelsius } from "#base/language/degrees";
+import { Formats } from "#base/language/formats";
+import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import type { Problem } from "#base/problems/problem";
 import type { ProblemType } from "#base/problems/problem-types";
@@ -71,9 +73,9 @@ export class AlertText {
   }
 
   private degrees(degC: number): string {
-    const unit = this.context.config.office.degrees;
-    const value = unit === "F" ? degC * 1.8 + 32 : degC;
-    return `${Number(value.toFixed(1)).toLocaleString(LANGUAGE_TAGS[this.language])} °${unit}`;
+    const { degrees, locale } = this.context.config.office;
+    const formats = new Formats(this.language, locale);
+    return `${formats.number(fromCelsius(degC, degrees), 1)} °${degrees}`;
   }
 
   /** One line for each different text, with the subjects that have it. */

@@ -24,6 +24,7 @@ import type { AskView } from "./view.ts";
 /** The asker's preferences, for example from the page. They count if the question does not tell. */
 export interface Asker {
   readonly language?: string | undefined;
+  readonly locale?: string | undefined;
   readonly degrees?: "C" | "F" | undefined;
 }
 
@@ -37,7 +38,7 @@ export async function answerQuestion(
   const parsed = parser.parse(question);
   const { intent, language, terms } = parsed;
   const isFahrenheit = asker.degrees === "F" || terms.some((term) => is(term, "fahrenheit"));
-  const phrasing = new Phrasing(language, office, isFahrenheit ? "F" : "C");
+  const phrasing = new Phrasing(language, office, isFahrenheit ? "F" : "C", asker.locale);
   const isAnswered = intent.type !== "unknown" && intent.type !== "refusal";
   const lines = isAnswered
     ? await linesInScope(office, phrasing, parsed)

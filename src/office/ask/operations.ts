@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { LOCALE_PATTERN } from "#base/language/formats";
 import { audienceOf, meets } from "#feature/caller";
 import { optionalField } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
@@ -27,7 +28,15 @@ const question = v.strictObject({
   ),
   degrees: optionalField(
     v.pipe(v.picklist(["C", "F"], "use C or F"), v.examples(["C"])),
-    "Default: C.",
+    "Default: `office.degrees`.",
+  ),
+  locale: optionalField(
+    v.pipe(
+      v.string(),
+      v.regex(LOCALE_PATTERN, "use a locale such as en-US"),
+      v.examples(["en-US"]),
+    ),
+    "For times, dates and numbers. Default: `office.locale`.",
   ),
 });
 
@@ -56,8 +65,12 @@ function asked(
   services: AskServices,
 ): [string, AskView, Asker] {
   const { office, neighbours } = context.use(settingsFeature).now;
-  const { q, language = office.language, degrees = office.degrees } = query;
+  const { q, language = office.language, degrees = office.degrees, locale = office.locale } = query;
   const view = askView(services, "all", context.clock.wallMs(), audienceOf(caller));
   const hidesDevices = neighbours.record !== "all";
-  return [q, { ...view, hidesDevices, isReadOnly: !meets(caller, "use") }, { language, degrees }];
+  return [
+    q,
+    { ...view, hidesDevices, isReadOnly: !meets(caller, "use") },
+    { language, degrees, locale },
+  ];
 }

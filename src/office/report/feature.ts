@@ -5,6 +5,7 @@
 //
 // When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
 
+import { Formats } from "#base/language/formats";
 import type { Service } from "#base/service";
 import { atMost } from "#base/time/deadline";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -121,9 +122,10 @@ export class Reports implements Service {
   async summary(): Promise<string> {
     const job = new ReportJob(this.context, this.cache, this.terms, {});
     await job.done;
-    const { language = "en", degrees = "C" } = this.context.use(settingsFeature).now.office;
-    const temperatures = temperatureLines(job.document.rooms, language, degrees);
-    return [reportSummary(job.document, language), ...temperatures].join("\n");
+    const { language = "en", locale, degrees = "C" } = this.context.use(settingsFeature).now.office;
+    const formats = new Formats(language, locale);
+    const temperatures = temperatureLines(job.document.rooms, formats, degrees);
+    return [reportSummary(job.document, formats), ...temperatures].join("\n");
   }
 
   /** Callers who ask the same share one job. */

@@ -1,4 +1,5 @@
 import type { Change } from "#base/change";
+import { Formats } from "#base/language/formats";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -234,7 +235,10 @@ export class Thermostats {
       ...(this.periodOf(room, this.nowMs()).isBooking && { for_booking: true }),
     };
     const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;
-    const because = explainThermostat(document, "en", { nowMs: this.nowMs(), degrees });
+    const because = explainThermostat(document, new Formats("en"), {
+      nowMs: this.nowMs(),
+      degrees,
+    });
     return Object.assign(document, { because });
   }
 

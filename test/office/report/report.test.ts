@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { Formats } from "#base/language/formats";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import type { Encoded } from "#feature/operation";
@@ -154,7 +155,7 @@ test("the message of a large office has its warmest and its coldest rooms", () =
     temperature_mean_degc: at,
     temperature_max_degc: 30,
   }));
-  const lines = temperatureLines(rooms, "en", "F");
+  const lines = temperatureLines(rooms, new Formats("en"), "F");
   assert.deepEqual(
     [lines[1], lines[9], lines[17]],
     ["R29: 32.0 / 84.2 / 86.0 °F", "… 14 other rooms …", "R0: 32.0 / 32.0 / 86.0 °F"],
@@ -330,7 +331,7 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
   const cold = { type: "too-cold", unit: "h", rooms: [{ name: "$&", value: 12.4 }] } as const;
   const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
   assert.equal(
-    findingSentences(report, "en")[0],
+    findingSentences(report, new Formats("en"))[0],
     "It was too cold in $& (12 h) and 2 other rooms.",
   );
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { Formats } from "#base/language/formats";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import type { ThermostatFacts, ThermostatPolicy } from "#office/thermostats/aim";
 import { aimOf, headStartMs, savingOf } from "#office/thermostats/aim";
@@ -70,7 +71,7 @@ test("the sentence says until when, by the office's clock", () => {
     time_zone: "Europe/Berlin",
   } as const;
   const at = (now: string, language: "en" | "pt" = "en") =>
-    explainThermostat(saving, language, { nowMs: Date.parse(now), degrees: String });
+    explainThermostat(saving, new Formats(language), { nowMs: Date.parse(now), degrees: String });
   assert.equal(at("2026-03-27T18:00:00Z"), "Saving until Monday 6:30.");
   assert.equal(at("2026-03-27T18:00:00Z", "pt"), "A poupar até segunda-feira 6:30.");
   assert.equal(at("2026-03-29T22:30:00Z"), "Saving until 6:30.");
@@ -89,7 +90,7 @@ test("the sentence says what the devices do, also if the thermostat asks for som
     time_zone: "UTC",
   } as const;
   const says = (over: Partial<Parameters<typeof explainThermostat>[0]>) =>
-    explainThermostat({ ...working, ...over }, "en", { nowMs: 0, degrees: String });
+    explainThermostat({ ...working, ...over }, new Formats("en"), { nowMs: 0, degrees: String });
 
   assert.match(
     says({ state: "off", action: "heating", override: "on-by-hand" }),

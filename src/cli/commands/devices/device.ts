@@ -45,7 +45,10 @@ export const commands = {
       run((cli, device: string, room: string) => set(cli, device, [], { room })),
     );
     action("calibrate <device>", "correct a sensor", "climate --reference 21.4")
-      .requiredOption("--reference <value>", "the right value (not °F), or a sensor next to it")
+      .requiredOption(
+        "--reference <value>",
+        "the right value (21.4, 70.5F), or a sensor next to it",
+      )
       .option("--kind <kind>", "what to correct", "temperature")
       .option("--for <seconds>", "how long to measure", anyNumber, 30)
       .action(run(calibrate));

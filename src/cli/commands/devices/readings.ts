@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
+import { type Degrees, differenceIn, toCelsius } from "#base/language/degrees";
 import { isKind, KINDS } from "#base/readings/kind";
 import { SECOND_MS } from "#base/time/time";
 import { outputSchema } from "#office/control/schemas";
@@ -13,7 +14,7 @@ import { signalQuality } from "#office/devices/shared/signal";
 import { sensorChoice } from "#office/rooms/changes";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, quantity } from "../../format.ts";
+import { quantity, terminalFormats } from "../../format.ts";
 import { roomTitles } from "../../room-names.ts";
 import { showAndSign } from "../../signing.ts";
 import { stateText } from "../office/outputs.ts";
@@ -130,9 +131,9 @@ export async function calibrate(
   options: { readonly reference: string; readonly kind: string; readonly for: number },
 ): Promise<void> {
   const { id, settings: old, builtOn } = await deviceOf(cli, wanted);
-  const typed = options.reference.replace(",", ".");
-  const isNumber = /^-?\d+(?:\.\d+)?$/.test(typed);
-  const other = isNumber ? undefined : (await deviceOf(cli, options.reference)).id;
+  const degrees = await cli.degrees();
+  const typed = typedReference(options, degrees);
+  const other = typed !== undefined ? undefined : (await deviceOf(cli, options.reference)).id;
   const values: number[] = [];
   const endMs = performance.now() + options.for * SECOND_MS;
   let referenceSum = 0;
@@ -148,9 +149,11 @@ export async function calibrate(
   const { kind, channel, unit } = last;
   if (unit === "boolean")
     throw new ExitError(EXIT.usage, `${kind} is no number: use another --kind`);
+  const scale = unit === "degC" ? differenceIn(1, degrees) : 1;
   const spread = Math.max(...values) - Math.min(...values);
   if (isKind(kind) && spread > (KINDS[kind].spreadMax ?? Infinity)) {
-    const problem = `${id} changed by ${quantity(spread, unit)} while measuring`;
+    const change = quantity(spread * scale, unit === "degC" ? `°${degrees}` : unit);
+    const problem = `${id} changed by ${change} while measuring`;
     throw new ExitError(EXIT.failed, `${problem}: don't touch it for an hour, then try again`);
   }
   const shown = values.reduce((sum, value) => sum + value) / values.length;
@@ -158,11 +161,24 @@ export async function calibrate(
   const settings = calibrated(old, channel, { shown, reference });
   await showAndSign(cli, [{ ...deviceChange(id, settings), builtOn }]);
   const offset = settings.offsets?.[channel] ?? 0;
-  const before = `It showed ${quantity(shown, unit)}, the reference ${quantity(reference, unit)}`;
-  cli.report(
-    { id, channel, unit, offset },
-    `${before}. ${id} now adds ${offset} to its ${kind}.\n`,
-  );
+  const added = terminalFormats("LC_NUMERIC").number(offset * scale, 3);
+  const [was, right] = [shown, reference].map((one) => quantity(one, unit, degrees));
+  const before = `It showed ${was}, the reference ${right}`;
+  cli.report({ id, channel, unit, offset }, `${before}. ${id} now adds ${added} to its ${kind}.\n`);
+}
+
+/** A reference such as "21,4" or "70.5F" in the API's unit. Undefined for the name of a sensor. */
+function typedReference(
+  { reference, kind }: { readonly reference: string; readonly kind: string },
+  degrees: Degrees,
+): number | undefined {
+  const [, digits, unit] = /^(-?\d+(?:[.,]\d+)?) ?°?([CF])?$/.exec(reference.toUpperCase()) ?? [];
+  if (digits === undefined) return undefined;
+
+  if (kind === "temperature" && degrees === "F" && unit === undefined) {
+    throw new ExitError(EXIT.usage, `add the unit of the reference: ${digits}F or ${digits}C`);
+  }
+  return toCelsius(Number(digits.replace(",", ".")), unit === "F" ? "F" : "C");
 }
 
 /** Chooses which of a device's values of one kind counts. */

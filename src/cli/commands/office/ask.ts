@@ -1,6 +1,8 @@
 import { type AnswerDocument, answerSchema } from "#office/ask/schemas";
 import { turnChanges } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
+import { ApiError } from "../../client.ts";
+import { terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { showAndSign } from "../../signing.ts";
 import { switchOutput } from "./outputs.ts";
@@ -15,10 +17,21 @@ export const commands = {
   },
 } satisfies CommandFile;
 
+async function inOwnLocale(cli: Cli, path: string): Promise<unknown> {
+  const { locale } = terminalFormats("LC_TIME");
+  if (locale === undefined) return cli.api.raw(path);
+
+  return cli.api.raw(`${path}&locale=${locale}`).catch((error: unknown) => {
+    // A Pi of 0.3.0 refuses the parameter.
+    if (error instanceof ApiError && error.status === 400) return cli.api.raw(path);
+    throw error;
+  });
+}
+
 /** Answers a question as the chat bot does. */
 async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   const path = `/v1/ask?q=${encodeURIComponent(words.join(" "))}`;
-  const document = await cli.api.raw(path);
+  const document = await inOwnLocale(cli, path);
   const {
     switch: wanted,
     target,

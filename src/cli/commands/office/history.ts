@@ -1,4 +1,5 @@
 import { EXIT, ExitError } from "#base/exit";
+import type { Degrees } from "#base/language/degrees";
 import { isKind } from "#base/readings/kind";
 import { parseDuration } from "#base/time/duration";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
@@ -11,7 +12,7 @@ import {
 import { figuresOfPoints } from "#office/history/shared/point-figures";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, localClock, localDate, localTime, quantity } from "../../format.ts";
+import { localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
 
@@ -154,8 +155,11 @@ function axis({ from, to }: HistoryDocument, margin: number, columns: number): s
   return " ".repeat(margin) + (space > 0 ? `${start}${" ".repeat(space)}${end}` : start);
 }
 
+/** The year at either end of a date, with its separator. */
+const YEAR = /^\d{4}\D+|\D\d{4}\D*$/;
+
 function axisLabel(at: Date, durationMs: number): string {
   if (durationMs <= DAY_MS) return localClock(at);
   const date = localDate(at);
-  return durationMs > 7 * DAY_MS ? date : `${date.slice("2026-".length)} ${localClock(at)}`;
+  return durationMs > 7 * DAY_MS ? date : `${date.replace(YEAR, "")} ${localClock(at)}`;
 }

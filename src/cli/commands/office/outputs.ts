@@ -1,6 +1,7 @@
 import { Argument } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
+import type { Degrees } from "#base/language/degrees";
 import { parseDuration } from "#base/time/duration";
 import { outputPath, switchChange } from "#office/control/changes";
 import {
@@ -12,7 +13,7 @@ import {
 } from "#office/control/schemas";
 import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, localTime, quantity, whyText } from "../../format.ts";
+import { localTime, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
 import { shownKey } from "../../signing.ts";

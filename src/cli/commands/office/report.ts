@@ -2,7 +2,7 @@ import { EXIT, ExitError } from "#base/exit";
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
 import { reportSummary } from "#office/report/shared/findings";
 import type { Cli } from "../../cli.ts";
-import { quantity } from "../../format.ts";
+import { quantity, terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 
 export const commands = {
@@ -68,14 +68,14 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
     cell({ [field]: value }: (typeof rows)[number]) {
       if (value === null) return "";
       if (field.endsWith("_degc")) return quantity(value, "degC", degrees);
-      if (field.endsWith("_h")) return `${value.toFixed(1)} h`;
+      if (field.endsWith("_h")) return `${terminalFormats("LC_NUMERIC").fixed(value, 1)} h`;
       return field === "energy_kwh" ? quantity(value, "kWh") : quantity(100 * value, "percent");
     },
   }));
   const [warm, cold] = [limits.too_warm_degc, limits.too_cold_degc].map((degC) =>
     quantity(degC, "degC", degrees),
   );
-  return `${reportSummary(document, "en")}
+  return `${reportSummary(document, terminalFormats("LC_TIME"))}
 
 ${cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns])}
 Bad air is above ${limits.co2_ppm} ppm, warm above ${warm}, cold below ${cold}.

@@ -1,11 +1,12 @@
 import { roomAddition, roomDeletion, roomEdit } from "#api/client/edits";
 import { endsAccess } from "#api/client/out-of-contact";
 import { EXIT, ExitError } from "#base/exit";
+import type { Degrees } from "#base/language/degrees";
 import { calendarChange } from "#office/calendars/changes";
 import { feedCheckSchema } from "#office/calendars/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
+import { ago, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";
 import { showAndSign, shownKey } from "../../signing.ts";
 import { confirmOutOfContact } from "../access/out-of-contact.ts";

@@ -1,12 +1,13 @@
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
+import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
 import { roomKey } from "#base/text/room-name";
 import type { RoomReadingDocument } from "#office/rooms/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { ago, type Degrees, quantity, roomTitle } from "../../format.ts";
+import { ago, quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
 import { type RoomOptions, room, stateText } from "./room.ts";

@@ -68,7 +68,12 @@ async function target(
     const now = await thermostatIn(cli, room);
     const { temperature } = (await cli.api.get(`/v1/rooms/${now.room}`, roomSchema)).targets;
     const today = temperature && !temperature.usual ? Number(temperature.value) : null;
-    const changes = setter({ ...now, room: shownKey(cli, room, now.room) }, value, today);
+    const changes = setter(
+      { ...now, room: shownKey(cli, room, now.room) },
+      value,
+      today,
+      await cli.degrees(),
+    );
     // The hours of the other days come from the Pi.
     if (kind === "hours") showChanges(cli, changes);
     await cli.api.change(changes);
@@ -95,7 +100,8 @@ export async function setTarget(
     const kinds = [...ROOM_KINDS, ...Object.keys(SETTERS)];
     throw new ExitError(EXIT.failed, `unknown kind: use ${kinds.join(", ")}`);
   }
-  const value = written === undefined ? ok(null) : targetValue(kind, written);
+  const degrees = await cli.degrees();
+  const value = written === undefined ? ok(null) : targetValue(kind, written, degrees);
   if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
   const path = `/v1/rooms/${encodeURIComponent(text)}`;
   const known = await cli.api.get(path, roomSchema).catch((error: unknown) => {
@@ -112,7 +118,6 @@ export async function setTarget(
   }
   const all = kind === "temperature" ? await allThermostats(cli) : [];
   const thermostat = all.find((one) => one.room === room);
-  const degrees = await cli.degrees();
   const note = thermostat
     ? thermostatText(thermostat, degrees, roomTitle(known ?? { room, name: "" }))
     : "";

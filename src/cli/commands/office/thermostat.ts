@@ -2,6 +2,7 @@ import * as v from "valibot";
 import type { Change } from "#base/change";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
+import type { Degrees } from "#base/language/degrees";
 import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { targetValue } from "#office/rooms/shared/target-value";
@@ -9,17 +10,25 @@ import * as changes from "#office/thermostats/changes";
 import { type ThermostatDocument, thermostatSchema } from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, quantity } from "../../format.ts";
+import { isAsThePiWrites, quantity, terminalFormats } from "../../format.ts";
 import { roomTitles } from "../../room-names.ts";
 
 /** `before` is a person's target for today, which undoing the change restores. */
-type Setter = (now: ThermostatDocument, text: string, before: number | null) => Change[];
+type Setter = (
+  now: ThermostatDocument,
+  text: string,
+  before: number | null,
+  degrees: Degrees,
+) => Change[];
 
 /** The changes for each setting of a thermostat, from its value as a person writes it. */
 export const SETTERS: Readonly<Record<string, Setter>> = {
   mode: ({ room }, text) => [changes.modeChange(room, oneOf(THERMOSTAT_MODES, text))],
-  usual: (now, text, before) => changes.shownUsualChanges(now, degC(text), before),
-  "usual-cooling": ({ room }, text) => [changes.usualCoolingChange(room, degC(text))],
+  usual: (now, text, before, degrees) =>
+    changes.shownUsualChanges(now, degC(text, degrees), before),
+  "usual-cooling": ({ room }, text, _before, degrees) => [
+    changes.usualCoolingChange(room, degC(text, degrees)),
+  ],
   preset: ({ room }, text, before) => {
     const preset = oneOf([...PRESETS, "schedule"], text);
     return [changes.presetChange(room, preset === "schedule" ? undefined : preset, before)];
@@ -35,8 +44,8 @@ function oneOf<const Word extends string>(words: readonly Word[], text: string):
 }
 
 /** A temperature such as "21" or "70F" in °C. Throws an ExitError. */
-export function degC(text: string): number {
-  const value = targetValue("temperature", text);
+export function degC(text: string, degrees: Degrees): number {
+  const value = targetValue("temperature", text, degrees);
   if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
   return value.value;
 }
@@ -81,7 +90,8 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const degrees = await cli.degrees();
   const title = (await roomTitles(cli))(one.room);
   const days = [...groupBy(WEEKDAYS, (day) => one.hours[day])].map(
-    ([hours, same]) => `${same.map((day) => day.slice(0, 3)).join(", ")} ${hours}`,
+    ([hours, same]) =>
+      `${same.map((day) => day.slice(0, 3)).join(", ")} ${terminalFormats("LC_TIME").hours(hours)}`,
   );
   const shown = (value: number) => quantity(value, "degC", degrees);
   const { usual, usual_cooling = usual } = one;
@@ -103,7 +113,7 @@ export function thermostatText(one: ThermostatDocument, degrees: Degrees, title:
 
 /** What a thermostat does, with its setpoint in the office's unit. */
 function explanation(one: ThermostatDocument, degrees: Degrees): string {
-  if (degrees === "C") return one.because;
+  if (isAsThePiWrites(degrees)) return one.because;
   const shown = (value: number) => quantity(value, "degC", degrees);
-  return explainThermostat(one, "en", { nowMs: Date.now(), degrees: shown });
+  return explainThermostat(one, terminalFormats("LC_TIME"), { nowMs: Date.now(), degrees: shown });
 }

@@ -1,5 +1,6 @@
 import { parse } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
+import type { Degrees } from "#base/language/degrees";
 import { unitOf } from "#base/readings/kind";
 import {
   isTrialSpan,
@@ -9,7 +10,7 @@ import {
 } from "#office/control/schemas";
 import { chartWidth, labelledChart, squeezed } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
-import { type Degrees, duration, localDate, quantity } from "../../format.ts";
+import { duration, localDate, quantity } from "../../format.ts";
 import { degC, thermostatIn } from "./thermostat.ts";
 
 interface TrialOptions {
@@ -39,13 +40,14 @@ export async function tryThermostat(cli: Cli, text: string, options: TrialOption
   const { room, mode, modes } = await thermostatIn(cli, text);
   const kind =
     options.cooling || mode === "cool" || !modes.includes("heat") ? "cooling" : "heating";
+  const degrees = await cli.degrees();
   const [usual, saving] = [options.usual, options.saving].map((one) =>
-    one === undefined ? one : degC(one),
+    one === undefined ? one : degC(one, degrees),
   );
   const request = { kind, usual, saving, for: spanOf(options) };
   const trial = await cli.api.post(`/v1/thermostats/${room}/try`, request, ruleTrialSchema);
   const note = `This uses the measured temperatures. With other ${kind}, they would have differed.`;
-  cli.report(trial, `${describe(trial, `${kind} on`, await cli.degrees(), cli)}\n${note}\n`);
+  cli.report(trial, `${describe(trial, `${kind} on`, degrees, cli)}\n${note}\n`);
 }
 
 function spanOf({ since }: TrialOptions): string {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
 import { EXIT, type ExitError } from "#base/exit";
+import type { Degrees } from "#base/language/degrees";
 import { parseJson } from "#base/text/json";
 import { visibleDocument, visibleJson } from "#base/text/visible-text";
 import { SECOND_MS } from "#base/time/time";
@@ -14,7 +15,7 @@ import { roomSchema } from "#office/rooms/schemas";
 import { blocks } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { ApiError, unreachable } from "../../client.ts";
-import { type Degrees, localSeconds, quantity, roomTitle } from "../../format.ts";
+import { localSeconds, quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -161,7 +162,7 @@ const liveMessage = v.object({
 type LiveMessage = v.InferOutput<typeof liveMessage>;
 
 /** As wide as the time of a reading. */
-const NO_TIME = " ".repeat("00:00:00".length);
+const NO_TIME = " ".repeat(localSeconds(new Date(0)).length);
 
 function printRooms(
   { rooms = [] }: LiveMessage,

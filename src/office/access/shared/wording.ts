@@ -1,7 +1,9 @@
 // The words that the sentence of a change is made of: names, amounts and phrases in one language.
 
 import type { Catalogues } from "#base/language/catalogues";
-import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import { type Degrees, differenceIn, fromCelsius } from "#base/language/degrees";
+import { Formats } from "#base/language/formats";
+import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import { isKind, UNITS, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
@@ -9,7 +11,8 @@ import { kindName } from "#base/readings/kind-name";
 /** The reader's language and unit, and the names that things have now. */
 export interface ChangeReader {
   readonly language: LanguageCode;
-  readonly degrees: "C" | "F";
+  readonly locale?: string | undefined;
+  readonly degrees: Degrees;
   room(key: string): string;
   /** Undefined if the office has none with this id. */
   pi(id: string): string | undefined;
@@ -61,26 +64,26 @@ export class Wording {
 
   /** "21" and "23 °C": the unit stands once, at the end. It leaves out what is no number. */
   amounts(kind: string, from: unknown, to: unknown): Figures {
-    const isFahrenheit = kind === "temperature" && this.reader.degrees === "F";
     const converted = (value: unknown) =>
-      isFahrenheit && typeof value === "number" ? value * 1.8 + 32 : value;
+      kind === "temperature" && typeof value === "number"
+        ? fromCelsius(value, this.reader.degrees)
+        : value;
     return this.withUnit(kind, converted(from), converted(to));
   }
 
   /** Like `amounts`, for differences between two values. */
   differences(kind: string, from: number, to: number): Figures {
-    const factor = kind === "temperature" && this.reader.degrees === "F" ? 1.8 : 1;
+    const factor = kind === "temperature" ? differenceIn(1, this.reader.degrees) : 1;
     return this.withUnit(kind, from * factor, to * factor);
   }
 
   private withUnit(kind: string, from: unknown, to: unknown): Figures {
     const symbol = isKind(kind) ? UNITS[unitOf(kind)].symbol : "";
     const unit = kind === "temperature" ? `°${this.reader.degrees}` : symbol;
-    const tag = LANGUAGE_TAGS[this.reader.language];
+    const formats = new Formats(this.reader.language, this.reader.locale);
     const text = (value: unknown, ending: string) => {
       if (typeof value !== "number") return undefined;
-      const number = (Number(value.toFixed(2)) || 0).toLocaleString(tag, { useGrouping: false });
-      return `${number} ${ending}`.trim();
+      return `${formats.number(value, 2)} ${ending}`.trim();
     };
     return { from: text(from, typeof to === "number" ? "" : unit), to: text(to, unit) };
   }

@@ -1,6 +1,7 @@
 import type { TFunction } from "i18next";
 import type { Catalogues } from "#base/language/catalogues";
-import { LANGUAGE_TAGS } from "#base/language/languages";
+import { type Degrees, fromCelsius, toCelsius } from "#base/language/degrees";
+import { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
 import { type Kind, UNITS, type Unit, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
@@ -26,7 +27,6 @@ const NOW_MS_MAX = 1_000;
 const WEEK_DAYS = 7;
 /** An answer is read on a phone. */
 export const LINES_MAX = 8;
-const FAHRENHEIT = { factor: 9 / 5, offset: 32 };
 
 /** A line of an answer, with the age and sources of its data. */
 export interface AnswerLine extends Pick<AnswerDocument, "switch" | "target" | "thermostat"> {
@@ -48,7 +48,7 @@ export type Answering<Type extends Intent["type"], Result = Lines> = (
 export class Phrasing {
   readonly isFahrenheit: boolean;
   private readonly t: TFunction<"answers">;
-  private readonly numbers: Intl.NumberFormat;
+  readonly formats: Formats;
   private readonly nowMs: Millis;
   private readonly zone: string;
   /** The rooms that people named. */
@@ -57,11 +57,12 @@ export class Phrasing {
   constructor(
     readonly language: Language,
     { rooms, wallMs, zone }: AskView,
-    degrees: "C" | "F",
+    degrees: Degrees,
+    locale: string | undefined,
   ) {
     this.isFahrenheit = degrees === "F";
     this.t = textsIn(language.name, "answers");
-    this.numbers = new Intl.NumberFormat(LANGUAGE_TAGS[language.name], { useGrouping: false });
+    this.formats = new Formats(language.name, locale);
     this.nowMs = wallMs;
     this.zone = zone;
     this.names = new Map(rooms.flatMap(({ room, name }) => (name ? [[room, name]] : [])));
@@ -121,7 +122,7 @@ export class Phrasing {
 
   quantity(value: number, unit: Unit): string {
     const isFahrenheit = this.isFahrenheit && unit === "degC";
-    const shown = isFahrenheit ? value * FAHRENHEIT.factor + FAHRENHEIT.offset : value;
+    const shown = isFahrenheit ? fromCelsius(value, "F") : value;
     const scale = 10 ** UNITS[unit].decimals;
     const text = this.counted(Math.round(shown * scale) / scale, unit);
     return isFahrenheit ? this.text("inFahrenheit", { value: text }) : text;
@@ -131,8 +132,8 @@ export class Phrasing {
   apart(kind: Kind, apart: number): string {
     const unit = unitOf(kind);
     // A difference in Fahrenheit has no offset.
-    const offset = this.isFahrenheit && unit === "degC" ? FAHRENHEIT.offset / FAHRENHEIT.factor : 0;
-    return this.quantity(apart - offset, unit);
+    const offset = this.isFahrenheit && unit === "degC" ? toCelsius(0, "F") : 0;
+    return this.quantity(apart + offset, unit);
   }
 
   span(spanMs: Millis): string {
@@ -147,9 +148,9 @@ export class Phrasing {
     return ageMs < NOW_MS_MAX ? this.text("now") : this.text("ago", { span: this.span(ageMs) });
   }
 
-  /** "15:05" */
+  /** "15:05" or "3:05 PM" */
   clock(atMs: Millis): string {
-    return localDate(this.zone, atMs).toJSON()?.slice(11, 16) ?? "";
+    return this.formats.time(localDate(this.zone, atMs));
   }
 
   /** "13:05", "yesterday 13:05", "Monday 13:05" */
@@ -161,13 +162,13 @@ export class Phrasing {
   /** "yesterday", "Monday 06:00-12:00" */
   during({ fromMs, toMs, isMoment }: TimeSpan): string {
     if (isMoment) return this.moment(fromMs);
-    if (this.clock(fromMs) === "00:00" && this.clock(toMs) === "00:00") {
+    if (this.isMidnight(fromMs) && this.isMidnight(toMs)) {
       const isRecent = this.midnights(fromMs, this.nowMs) < WEEK_DAYS;
       const first = this.day(fromMs);
       const last = isRecent ? this.day(toMs - 1) : this.date(toMs - 1);
       return first === last ? first : `${first}-${last}`;
     }
-    if (toMs === this.nowMs && this.clock(fromMs) === "00:00") {
+    if (toMs === this.nowMs && this.isMidnight(fromMs)) {
       const when = this.day(fromMs);
       return this.midnights(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
     }
@@ -206,20 +207,22 @@ export class Phrasing {
     return weekday ? this.t(`days.${weekday}`) : this.date(atMs);
   }
 
+  private isMidnight(atMs: Millis): boolean {
+    return localTime(this.zone, atMs).minute === 0;
+  }
+
   private midnights(fromMs: Millis, toMs: Millis): number {
     return Math.round((timeOnDay(this.zone, toMs, 0) - timeOnDay(this.zone, fromMs, 0)) / DAY_MS);
   }
 
   private date(atMs: Millis): string {
     const at = localDate(this.zone, atMs);
-    const date = `${at.getUTCDate()} ${this.t("months").split(" ")[at.getUTCMonth()]}`;
-    const year = at.getUTCFullYear();
-    return year === localDate(this.zone, this.nowMs).getUTCFullYear() ? date : `${date} ${year}`;
+    const isThisYear = at.getUTCFullYear() === localDate(this.zone, this.nowMs).getUTCFullYear();
+    return this.formats.date(at, isThisYear ? "day" : "dayAndYear");
   }
 
   private counted(count: number, unit: Unit | TimeUnit): string {
-    // Rounding can leave -0, which Intl writes with its sign.
-    const number = this.numbers.format(count + 0);
+    const number = this.formats.number(count, 3);
     return unit === "1" || unit === "boolean" ? number : this.t(`units.${unit}`, { count, number });
   }
 }

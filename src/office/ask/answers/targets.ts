@@ -1,3 +1,4 @@
+import { toCelsius } from "#base/language/degrees";
 import { type Kind, targetRange, unitOf } from "#base/readings/kind";
 import { isIpAddress } from "../../people/shared/visitor-address.ts";
 import { isFollowed } from "../../rooms/room-state.ts";
@@ -83,13 +84,14 @@ export const answerSetTarget: Answering<"set-target"> = (
   // "Set the lab to 70", in an office with Fahrenheit.
   const isUsual = phrasing.isFahrenheit && kind === "temperature" && said > targetRange(kind).max;
   const isFahrenheit = degrees === undefined ? isUsual : degrees === "F";
-  const value = isFahrenheit ? Math.round(((said - 32) / 1.8) * 10) / 10 : said;
+  const value = isFahrenheit ? Math.round(toCelsius(said, "F") * 10) / 10 : said;
   if (!possibleTarget(kind, value).ok) {
     const slots = { kind: phrasing.kind(kind), value: phrasing.quantity(value, unitOf(kind)) };
     return [{ text: phrasing.text("setImplausible", slots) }];
   }
   const { mode, modes = [] } = view.thermostats.find((one) => one.room === room) ?? {};
-  const slots = { slug: room, kind, value: String(value), mode: modes.at(-1) ?? "" };
+  const written = isFahrenheit ? `${said}F` : String(value);
+  const slots = { slug: room, kind, value: written, mode: modes.at(-1) ?? "" };
   const line = { text: phrasing.text("setHow", slots), target: { room, kind, value } };
   if (job !== undefined && mode !== MODE_FOR[job]) {
     const thermostat = { room, mode: MODE_FOR[job] };
@@ -120,6 +122,6 @@ function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: K
   const thermostat = view.thermostats.find((one) => one.room === room && kind === "temperature");
   if (thermostat === undefined) return "";
   const format = { nowMs: view.wallMs, degrees: (degC: number) => phrasing.value(kind, degC) };
-  const why = explainThermostat(thermostat, phrasing.language.name, format);
+  const why = explainThermostat(thermostat, phrasing.formats, format);
   return ` ${phrasing.text("thermostat", { why })}`;
 }

@@ -1,3 +1,4 @@
+import { toCelsius } from "#base/language/degrees";
 import type { Kind } from "#base/readings/kind";
 import {
   type NamedOutput,
@@ -88,7 +89,7 @@ export class Sentence {
     const number = word && numberAfter(terms, terms.indexOf(word));
     this.terms = terms.filter((term) => term !== number);
     const written = number?.number ?? 0;
-    const value = this.has("fahrenheit") ? (written - 32) / 1.8 : written;
+    const value = this.has("fahrenheit") ? toCelsius(written, "F") : written;
     this.limit = word?.side && { value, side: word.side };
   }
 

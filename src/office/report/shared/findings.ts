@@ -1,8 +1,9 @@
 // The findings of a report in sentences, for the page, the command and the weekly summary.
 
-import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import { type Degrees, fromCelsius } from "#base/language/degrees";
+import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
-import { localTime } from "#base/time/week";
+import { localDate } from "#base/time/week";
 
 export const FINDING_TYPES = [
   "gaps",
@@ -26,19 +27,15 @@ interface Found {
 }
 
 /** Such as "It was too cold in Lab (12 h) and 2 other rooms." */
-function findingSentence(found: Found, language: LanguageCode): string {
-  const t = textsIn(language, "findings");
+function findingSentence(found: Found, formats: Formats): string {
+  const t = textsIn(formats.language, "findings");
   const rooms = found.rooms.map(({ name, value }) => {
-    const hours = value.toLocaleString(LANGUAGE_TAGS[language], {
-      maximumFractionDigits: value < 10 ? 1 : 0,
-    });
+    const hours = formats.number(value, value < 10 ? 1 : 0);
     return `${name} (${found.unit === "h" ? `${hours} h` : `${Math.round(100 * value)} %`})`;
   });
   const count = found.other_rooms;
   if (count > 0) rooms.push(t("otherRooms", { count }));
-  const list = new Intl.ListFormat(language === "en" ? "en-GB" : LANGUAGE_TAGS[language]).format(
-    rooms,
-  );
+  const list = new Intl.ListFormat(formats.wordsLocale).format(rooms);
   return t(found.type, { rooms: list });
 }
 
@@ -55,23 +52,23 @@ interface DatedReport extends Report {
 }
 
 /** At least one. Without any readings, as in a new office, no sensor is blamed. */
-export function findingSentences({ office, findings }: Report, language: LanguageCode): string[] {
-  const t = textsIn(language, "findings");
+export function findingSentences({ office, findings }: Report, formats: Formats): string[] {
+  const t = textsIn(formats.language, "findings");
   if (!office.data) return [t("noData")];
   return findings.length > 0
-    ? findings.map((one) => findingSentence(one, language))
+    ? findings.map((one) => findingSentence(one, formats))
     : [t("nothing")];
 }
 
 /** A heading with the dates of a report, then a line for each finding. */
-export function reportSummary(report: DatedReport, language: LanguageCode): string {
-  const dateOf = (wallMs: number) => localTime(report.time_zone, wallMs).date;
+export function reportSummary(report: DatedReport, formats: Formats): string {
+  const dateOf = (wallMs: number) => formats.date(localDate(report.time_zone, wallMs), "digits");
   const fromMs = Date.parse(report.from);
   const first = dateOf(fromMs);
   const last = dateOf(Math.max(fromMs, Date.parse(report.until) - 1));
 
-  const heading = textsIn(language, "findings")("summary", { first, last });
-  return [heading, ...findingSentences(report, language)].join("\n");
+  const heading = textsIn(formats.language, "findings")("summary", { first, last });
+  return [heading, ...findingSentences(report, formats)].join("\n");
 }
 
 /** Chat services cut long messages, so a large office gets this many rooms of each extreme. */
@@ -84,13 +81,11 @@ type RoomTemperatures = { readonly name: string } & Readonly<
 /** A heading, then a line for each room, the warmest first. Empty without any temperature. */
 export function temperatureLines(
   rooms: readonly RoomTemperatures[],
-  language: LanguageCode,
-  degrees: "C" | "F",
+  formats: Formats,
+  degrees: Degrees,
 ): string[] {
-  const t = textsIn(language, "findings");
-  const digits = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
-  const { format } = new Intl.NumberFormat(LANGUAGE_TAGS[language], digits);
-  const text = (degC: number) => format(degrees === "F" ? degC * 1.8 + 32 : degC);
+  const t = textsIn(formats.language, "findings");
+  const text = (degC: number) => formats.fixed(fromCelsius(degC, degrees), 1);
   const lines = [...rooms]
     .sort((one, other) => (other.temperature_mean_degc ?? 0) - (one.temperature_mean_degc ?? 0))
     .flatMap((room) => {

@@ -1,3 +1,4 @@
+import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import { convertUnit } from "#base/readings/convert-unit";
@@ -11,11 +12,12 @@ const THOUSANDS = /^(\d{1,3})[.,\s](\d{3})(?!\d)/;
 
 /**
  * The target that a person wrote, such as "21,5", "72F" or "21 °C", in the unit of its kind.
- * Booleans are 1 and 0.
+ * Booleans are 1 and 0. For a reader of °F, a bare number that is too high for °C is in °F.
  */
 export function targetValue(
   kind: Kind,
   written: number | boolean | string,
+  degrees: Degrees = "C",
 ): Result<number, WriteRefusal> {
   const text = String(written).trim().replace("−", "-");
   if (isBooleanKind(kind)) {
@@ -25,19 +27,26 @@ export function targetValue(
   const plain = KINDS[kind].decimals === 0 ? text.replace(THOUSANDS, "$1$2") : text;
   const [, digits, unit = ""] = NUMBER.exec(plain) ?? [];
   const given = Number(digits?.replace(",", "."));
-  const value = Number.isNaN(given) ? undefined : convertUnit(kind, given, unit);
-  if (value !== undefined) return possibleTarget(kind, value);
-  return unreadable(`"${written}" is not a target for ${kind}: use ${rangeText(kind)}`);
+  const isInDegrees = kind === "temperature" && given > targetRange(kind).max;
+  const meant = unit === "" && isInDegrees ? degrees : unit;
+  const value = Number.isNaN(given) ? undefined : convertUnit(kind, given, meant);
+  if (value !== undefined) return possibleTarget(kind, value, degrees);
+  return unreadable(`"${written}" is not a target for ${kind}: use ${rangeText(kind, degrees)}`);
 }
 
 /** Refuses a target that no room can reach. */
-export function possibleTarget(kind: Kind, value: number): Result<number, WriteRefusal> {
+export function possibleTarget(
+  kind: Kind,
+  value: number,
+  degrees: Degrees = "C",
+): Result<number, WriteRefusal> {
   const { min, max } = targetRange(kind);
   if (value >= min && value <= max) return ok(value);
   const degC = kind === "temperature" ? (convertUnit(kind, value, "F") ?? min - 1) : min - 1;
-  const hint = degC >= min && degC <= max ? `, or write ${value}F for Fahrenheit` : "";
-  const wanted = `${value} ${UNITS[unitOf(kind)].symbol}`.trim();
-  const detail = `a target of ${wanted} is not possible: use ${rangeText(kind)}${hint}`;
+  const hint =
+    degrees === "C" && degC >= min && degC <= max ? `, or write ${value}F for Fahrenheit` : "";
+  const wanted = shown(kind, value, degrees).join(" ").trim();
+  const detail = `a target of ${wanted} is not possible: use ${rangeText(kind, degrees)}${hint}`;
   return err({ status: 422, detail });
 }
 
@@ -48,9 +57,15 @@ function yesOrNo(word: string): boolean | undefined {
   return ["false", "off", ...inAllLanguages("no")].includes(word) ? false : undefined;
 }
 
-function rangeText(kind: Kind): string {
+function rangeText(kind: Kind, degrees: Degrees): string {
   const { min, max } = targetRange(kind);
-  return `from ${min} to ${max} ${UNITS[unitOf(kind)].symbol}`.trim();
+  const [lowest] = shown(kind, min, degrees);
+  return `from ${lowest} to ${shown(kind, max, degrees).join(" ")}`.trim();
+}
+
+function shown(kind: Kind, value: number, degrees: Degrees): [value: number, symbol: string] {
+  if (kind !== "temperature") return [value, UNITS[unitOf(kind)].symbol];
+  return [Number(fromCelsius(value, degrees).toFixed(2)), `°${degrees}`];
 }
 
 function unreadable(detail: string): Result<never, WriteRefusal> {

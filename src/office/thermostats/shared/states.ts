@@ -1,7 +1,7 @@
 // The states of a thermostat, and the sentence that says what it does and until when.
 
 import type { Catalogues } from "#base/language/catalogues";
-import type { LanguageCode } from "#base/language/languages";
+import type { Formats } from "#base/language/formats";
 import { textsIn } from "#base/language/translate";
 import { DAY_MS, type Millis } from "#base/time/time";
 import { localDate, localTime, WEEKDAYS } from "#base/time/week";
@@ -45,17 +45,20 @@ interface Explained {
 /** Says in one sentence what a thermostat does, and until when. Times are those of the office. */
 export function explainThermostat(
   thermostat: Explained,
-  language: LanguageCode,
+  formats: Formats,
   { nowMs, degrees }: { readonly nowMs: Millis; degrees(degC: number): string },
 ): string {
   const { setpoint, until, time_zone: zone } = thermostat;
-  const end = until ? endTexts(zone, Date.parse(until), nowMs, language) : undefined;
+  const end = until ? endTexts(zone, Date.parse(until), nowMs, formats) : undefined;
   const name = sentenceOf(thermostat);
   // Only some sentences have a variant that names their end.
   const variant = end ? (`${name}_timed` as SentenceName) : name;
-  return textsIn(language, "thermostat-states")([`sentences.${variant}`, `sentences.${name}`], {
-    replace: { ...end, setpoint: degrees(setpoint ?? 0) },
-  });
+  return textsIn(formats.language, "thermostat-states")(
+    [`sentences.${variant}`, `sentences.${name}`],
+    {
+      replace: { ...end, setpoint: degrees(setpoint ?? 0) },
+    },
+  );
 }
 
 function sentenceOf(thermostat: Explained): SentenceName {
@@ -76,12 +79,16 @@ function sentenceOf(thermostat: Explained): SentenceName {
 }
 
 /** `when` is `18:00` today, `Monday 6:30` within a week, and later `2027-01-04 6:30`. */
-function endTexts(zone: string, atMs: Millis, nowMs: Millis, language: LanguageCode) {
+function endTexts(zone: string, atMs: Millis, nowMs: Millis, formats: Formats) {
   const { date, weekday } = localTime(zone, atMs);
-  const time = localDate(zone, atMs).toISOString().slice(11, 16).replace(/^0/, "");
+  const local = localDate(zone, atMs);
+  const time = formats.time(local).replace(/^0/, "");
   if (date === localTime(zone, nowMs).date) return { time, when: time };
 
-  const t = textsIn(language, "thermostat-states");
-  const day = atMs - nowMs < 6 * DAY_MS ? t(`days.${WEEKDAYS[weekday] ?? "monday"}`) : date;
+  const t = textsIn(formats.language, "thermostat-states");
+  const day =
+    atMs - nowMs < 6 * DAY_MS
+      ? t(`days.${WEEKDAYS[weekday] ?? "monday"}`)
+      : formats.date(local, "digits");
   return { time, when: t("dayAndTime", { day, time }) };
 }

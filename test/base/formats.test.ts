@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Formats } from "#base/language/formats";
+
+const AT_MS = Date.UTC(2026, 11, 21, 14, 5);
+
+function samples(formats: Formats): string {
+  const dates = [formats.date(AT_MS), formats.date(AT_MS, "digits")];
+  const times = [formats.time(AT_MS), formats.hours("08:30-24:00")];
+  return [formats.fixed(1_350.5, 1), ...dates, ...times].join(" | ");
+}
+
+test("numbers, dates and times follow the locale, and words the language", () => {
+  assert.equal(
+    samples(new Formats("en", "en-US")),
+    "1,350.5 | Dec 21 | 12/21/2026 | 2:05 PM | 8:30 AM-12 AM",
+  );
+  assert.equal(
+    samples(new Formats("en", "de-DE")),
+    "1.350,5 | 21 Dec | 21.12.2026 | 14:05 | 08:30-24:00",
+  );
+});
+
+test("without a locale that fits, the language decides, with 24 hours", () => {
+  for (const locale of [undefined, "C", "POSIX", "en-US@posix", "zz", "pt-PT"]) {
+    assert.equal(
+      samples(new Formats("en", locale)),
+      "1,350.5 | 21 Dec | 2026-12-21 | 14:05 | 08:30-24:00",
+    );
+  }
+});
+
+test("a value that rounds to zero has no sign", () => {
+  assert.equal(new Formats("en").fixed(-0.04, 1), "0.0");
+});
