@@ -1,3 +1,4 @@
+import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { textCell } from "#base/text/csv-cell";
@@ -34,28 +35,38 @@ export const reportOperations: readonly Operation<Reports>[] = [
   operation({
     at: "GET /v1/report.csv",
     summary: "The report as CSV. The answer waits until it is computed",
-    query,
+    query: v.strictObject({
+      ...query.entries,
+      degrees: optionalField(
+        v.pipe(v.picklist(["C", "F"], "use C or F"), v.examples(["C"])),
+        "With F, the columns of temperatures end in `_degf`. Default: C.",
+      ),
+    }),
     returns: "text/csv",
     answers,
-    run: async ({ query }, reports) => csv(await reports.complete(query)),
+    run: async ({ query: { degrees = "C", ...asked } }, reports) => csv(await reports.complete(asked), degrees),
   }),
 ];
 
 /** CSV (RFC 4180) with a row for the office, each floor and each room. Unknown cells are empty. */
-function csv({ period, office, floors, rooms }: ReportDocument): Encoded {
+function csv({ period, office, floors, rooms }: ReportDocument, degrees: Degrees): Encoded {
   const figures = Object.keys(office).filter((key) => key !== "heat_map");
   const columns = ["period", "level", "building", "floor", "room", "name", ...figures];
   const rows = Object.entries({ office: [office], floor: floors, room: rooms }).flatMap(
     ([level, some]) => some.map((row): Record<string, unknown> => ({ ...row, period, level })),
   );
 
+  const number = (value: number, { column }: { readonly column?: number | string }) =>
+    String(`${column}`.endsWith("_degc") ? +fromCelsius(value, degrees).toFixed(2) : value);
+  const unit = `_deg${degrees.toLowerCase()}`;
+
   const text = stringify(rows, {
-    columns,
+    columns: columns.map((key) => ({ key, header: key.replace("_degc", unit) })),
     header: true,
     record_delimiter: "windows",
     // Excel needs the byte order mark to read UTF-8.
     bom: true,
-    cast: { boolean: String, string: (value, { header }) => (header ? value : textCell(value)) },
+    cast: { number, boolean: String, string: (value, { header }) => (header ? value : textCell(value)) },
   });
   return csvFile(`report-${period}`, text);
 }

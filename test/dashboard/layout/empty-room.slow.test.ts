@@ -23,6 +23,7 @@ test("new rooms fit on a phone's plan, and lead to their first device", {
   context.after(() => browser.close());
   const page = await browser.newPage({
     viewport: SCREENS.phone,
+    locale: "en-GB",
     extraHTTPHeaders: AS_ADMINISTRATOR,
   });
   const tab = await Inspector.of(page);

@@ -36,7 +36,7 @@ const PLANTED = [
 
 test("a planted fault of each kind is found", { skip }, async (context) => {
   const { port } = await serveFake(context, { staticDir });
-  const page = await browser.newPage({ viewport: SCREENS.phone, bypassCSP: true });
+  const page = await browser.newPage({ viewport: SCREENS.phone, bypassCSP: true, locale: "en-GB" });
   context.after(() => page.close());
   const tab = await Inspector.of(page);
   await tab.load(`http://127.0.0.1:${port}/#/room/none`);
