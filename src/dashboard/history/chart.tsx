@@ -137,7 +137,7 @@ function chartOptions({ kind, lines, span, style, locale, bars }: ChartOptions) 
     series,
     bands,
     axes: [
-      { ...axis, values: timeLabels, incrs, space: formats.has12Hours ? 70 : 50 },
+      { ...axis, values: timeLabels, incrs, space: formats.has12Hours && !isLong ? 70 : 50 },
       { ...axis, size: 56, values: valueLabels },
     ],
     scales: { x: { time: true, min: span[0], max: span[1] }, y: bars ? { range: [0, 1] } : {} },

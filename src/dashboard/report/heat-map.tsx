@@ -51,7 +51,8 @@ export function WeekChart(map: HeatMapProps) {
   const t = useTexts("report");
   const axis = (labels: readonly string[]) => labels.map((one, at) => <span key={at}>{one}</span>);
   // "10 AM" is wider than its column. Phones hide the first label, the third, and so on.
-  const hasRoom = (at: number) => !formats.has12Hours || (at % 4 === 1 && at < map.hours.length - 2);
+  const hasRoom = (at: number) =>
+    !formats.has12Hours || (at % 4 === 1 && at < map.hours.length - 2);
   const hours = map.hours.map((hour, at) => (hasRoom(at) ? formats.hour(hour) : ""));
   return (
     <div class="panel use-week">

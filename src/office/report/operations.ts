@@ -1,6 +1,6 @@
-import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
+import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { textCell } from "#base/text/csv-cell";
 import { optionalField, textParameter } from "#feature/fields";
 import { type Encoded, type Operation, operation } from "#feature/operation";
@@ -44,7 +44,8 @@ export const reportOperations: readonly Operation<Reports>[] = [
     }),
     returns: "text/csv",
     answers,
-    run: async ({ query: { degrees = "C", ...asked } }, reports) => csv(await reports.complete(asked), degrees),
+    run: async ({ query: { degrees = "C", ...asked } }, reports) =>
+      csv(await reports.complete(asked), degrees),
   }),
 ];
 
@@ -66,7 +67,11 @@ function csv({ period, office, floors, rooms }: ReportDocument, degrees: Degrees
     record_delimiter: "windows",
     // Excel needs the byte order mark to read UTF-8.
     bom: true,
-    cast: { number, boolean: String, string: (value, { header }) => (header ? value : textCell(value)) },
+    cast: {
+      number,
+      boolean: String,
+      string: (value, { header }) => (header ? value : textCell(value)),
+    },
   });
   return csvFile(`report-${period}`, text);
 }

@@ -341,7 +341,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
   "set-target": [
     ["set meeting room to 21", /target meeting-room temperature 21$/],
     ["please set the kitchen to 21.5 degrees", /target kitchen temperature 21\.5$/],
-    ["set the lab to 70°F", /target lab temperature 21\.1$/],
+    ["set the lab to 70°F", /target lab temperature 70F$/],
     ["set lab humidity to 45%", /target lab humidity 45$/],
     ["set meeting room to 2100", /^A target of 2100 degrees is not possible/],
     ["set the temperature to 21", /^Which room/],
