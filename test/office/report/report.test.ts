@@ -319,7 +319,10 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
     use: null,
   }));
   const complete = async () => ({ period: WEEK, office: { use: 0.5 }, floors: [], rooms });
-  const answer = (await reportOperations[1]?.run({} as never, { complete } as never)) as Encoded;
+  const answer = (await reportOperations[1]?.run(
+    { query: {} } as never,
+    { complete } as never,
+  )) as Encoded;
   assert.deepEqual(String(answer.body).split("\r\n"), [
     "\uFEFFperiod,level,building,floor,room,name,use",
     '"2026-W02","office",,,,,0.5',
@@ -334,4 +337,13 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
     findingSentences(report, new Formats("en"))[0],
     "It was too cold in $& (12 h) and 2 other rooms.",
   );
+});
+
+test("the CSV in °F converts only temperatures, and names their unit", async () => {
+  const office = { use: 0.5, temperature_min_degc: null, temperature_max_degc: 20 };
+  const complete = async () => ({ period: WEEK, office, floors: [], rooms: [] });
+  const call = { query: { degrees: "F" } } as never;
+
+  const answer = (await reportOperations[1]?.run(call, { complete } as never)) as Encoded;
+  assert.match(String(answer.body), /,temperature_max_degf\r\n.*,0\.5,,68\r\n$/);
 });
