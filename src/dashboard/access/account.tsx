@@ -9,6 +9,7 @@ import {
 import { useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { lazy } from "../parts/lazy.tsx";
+import { authorName } from "../texts/author-name.ts";
 import { useTexts } from "../texts/locale.ts";
 
 const SignInDialog = lazy(async () => (await import("./sign-in.tsx")).SignInDialog);
@@ -23,7 +24,7 @@ export function Account() {
       {isIn && (
         <span>
           <span class="muted">{t("signedIn")} </span>
-          <b>{you.name}</b>
+          <b>{authorName(you.name ?? "", t)}</b>
         </span>
       )}
       <SmallButton onClick={isIn ? signOut : askToSignIn}>

@@ -35,6 +35,7 @@ const UNTRANSLATED = [
 /** The people of the test's offices have written these. */
 const GIVEN = [
   ...ALL_NAMES,
+  ...["climate (", "humidity (", "motion ("],
   ...["HW", "MM", "AF", "Too warm", "It is much warmer than you wanted."],
   ...["Braga", "Evora", "Kitchen", "Lisbon", "Porto", "Cupboard", "kitchen-pi"],
   ...["Calendar offline", "Sensor offline", "Only calendar", "Only motion"],

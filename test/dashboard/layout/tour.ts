@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Browser } from "playwright-core";
 import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
 import { node } from "../../support/api-fake-office.ts";
 import { AS_ADMINISTRATOR, serveFake } from "../../support/api-harness.ts";
 import { BookedOffice, LONG_TITLE } from "../booked-office.ts";
@@ -170,7 +171,9 @@ class Tour {
     for (const shape of await tab.explore<string[]>("shapes")) this.shapes.add(shape);
     const isNew = this.shapes.size > knownCount;
 
-    const found = await tab.layoutFaults(GIVEN_NAMES);
+    // The header shortens the name of the administrator, who is the recovery key here.
+    const administrator = textsIn(this.combination.language, "common")("theRecoveryKey");
+    const found = await tab.layoutFaults([...GIVEN_NAMES, administrator]);
     found.push(...((await this.combination.moreFaults?.(tab)) ?? []));
     if (isNew) found.push(...(await tab.axeFaults()));
     const fresh = found.filter((fault) => !this.faults.has(fault));
