@@ -25,7 +25,7 @@ const UNTRANSLATED = [
   // Time zones.
   /^[A-Z]\w+\/[A-Z].*/g,
   // Values and settings as a device or a file has them.
-  /\b(?:watercooler|homeassistant|admin|push|ON|OFF)$|.* · platform: .*|https:\/\//g,
+  /\b(?:watercooler|homeassistant|admin|push|en-US|ON|OFF)$|.* · platform: .*|https:\/\//g,
   // Addresses, paths, ids and the names of chips.
   /\S*(?:\w[./_]\w|[a-z]\d|\d[a-z])\S*/gi,
   /\b(?:ppm|ppb|hPa|ms|min|kWh|dBm?|lx|CO|MB|UTC)\b/g,
