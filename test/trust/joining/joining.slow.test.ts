@@ -81,7 +81,7 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     const removed = await asOwner(c, "pi", "remove", "a");
     assert.match(
       removed.stdout,
-      /passwords of the integrations.*\n.*These Pis stay.*: b(, c)?(, d)?\n/,
+      /passwords on its card: Wi-Fi.*\n.*These Pis stay.*: b(, c)?(, d)?\n/,
     );
     await agree([b, c, d], "b,c,d");
   });
