@@ -108,7 +108,10 @@ for (const own of [STAMP, SCHEMA, "dist/build", "dist/app", "dist/dashboard"]) {
 }
 // The stamp has the time of the start, so that a file changed during the build is built next time.
 const started = new Date();
-cpSync("src/locales", "dist/app/locales", { recursive: true });
+cpSync("src/locales", "dist/app/locales", {
+  recursive: true,
+  filter: (path) => !path.endsWith(".md"),
+});
 const parts = [];
 for (const together of isForPi ? [[page], [bundle], [compile]] : [[compile, bundle, page]]) {
   parts.push(...(await Promise.allSettled(together.map((part) => part()))));

@@ -76,7 +76,9 @@ export function orExit(make) {
     return make();
   } catch (error) {
     // The output of a tool says more than our stack trace.
-    console.error(`Can't create the virtual Pi: ${String(error.stderr ?? "").trim() || error.message}`);
+    console.error(
+      `Can't create the virtual Pi: ${String(error.stderr ?? "").trim() || error.message}`,
+    );
     process.exit(1);
   }
 }
