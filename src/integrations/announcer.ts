@@ -27,7 +27,7 @@ const PER_MINUTE_MAX = 12;
  * old news could get out just before it hears from the others.
  */
 const CUT_OFF_MS = HOUR_MS;
-/** So many attempts in a row must fail for that. They take about 15 s. */
+/** A Pi counts as cut off after this many failed attempts in a row, which take about 15 s. */
 const CUT_OFF_FAILURES = 5;
 /**
  * After its start, a Pi leaves alerts to those that have timed the problems for longer. This ends

@@ -23,7 +23,7 @@ import { type DaySlice, shareOf, slicesOf, Tally } from "./tally.ts";
 import { OFFICE, type Terms } from "./terms.ts";
 
 export interface ReportQuery {
-  /** Whole minutes to count instead of the period. */
+  /** The time to report on, in whole minutes. It replaces `period`. */
   readonly span?: Span;
   readonly period?: string;
   readonly floor?: string;

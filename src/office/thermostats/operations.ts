@@ -51,7 +51,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       if (usual_cooling !== undefined) changes.push(usualCoolingChange(room, usual_cooling));
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
-      // Of two changes with one key, the later one counts.
+      // The map keeps the last change of each key, because two fields can write the same key.
       await caller.change([...new Map(changes.map((one) => [one.key, one])).values()]);
       return thermostatOf(room, thermostats);
     },

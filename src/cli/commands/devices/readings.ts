@@ -162,8 +162,9 @@ export async function calibrate(
   await showAndSign(cli, [{ ...deviceChange(id, settings), builtOn }]);
   const offset = settings.offsets?.[channel] ?? 0;
   const added = terminalFormats("LC_NUMERIC").number(offset * scale, 3);
-  const [was, right] = [shown, reference].map((one) => quantity(one, unit, degrees));
-  const before = `It showed ${was}, the reference ${right}`;
+  const shownText = quantity(shown, unit, degrees);
+  const referenceText = quantity(reference, unit, degrees);
+  const before = `It showed ${shownText}, the reference ${referenceText}`;
   cli.report({ id, channel, unit, offset }, `${before}. ${id} now adds ${added} to its ${kind}.\n`);
 }
 
