@@ -4,7 +4,7 @@ import { closestLanguage, LANGUAGE_TAGS } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import { problemSentence } from "#base/problems/sentence";
 import { catalogueFiles } from "#catalogue-files";
-import { optionalText } from "#dashboard/texts/optional-text";
+import { optionalText } from "#base/language/optional-text";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
 test("a name that looks like a placeholder or a key stays as it is", () => {

@@ -11,7 +11,7 @@ import { SmallButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
+import { optionalText } from "#base/language/optional-text";
 
 const ROWS_AT_ONCE = 20;
 

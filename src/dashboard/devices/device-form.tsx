@@ -1,6 +1,7 @@
 import "../forms/settings-form.css";
 import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { patchBetween, type Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
 import { deviceChange, newDeviceId, passwordChange } from "#office/devices/changes";
@@ -16,7 +17,6 @@ import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 import { PinChoice } from "./pin-choice.tsx";
 import { placed } from "./room-choice.tsx";
 import { type AllSettings, confirmSettings, SETTINGS_PATH } from "./use-devices.ts";

@@ -1,3 +1,4 @@
+import { optionalText } from "#base/language/optional-text";
 import { piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { RoomOutputs } from "../control/outputs.tsx";
@@ -7,7 +8,6 @@ import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 import { DeviceState, piName, radioText } from "./device-list.tsx";
 import { channelTitle, DeviceActions } from "./device-settings.tsx";
 import { useDevices } from "./use-devices.ts";

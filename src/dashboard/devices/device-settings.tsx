@@ -6,6 +6,7 @@ import { calibrated, removalChanges, withChannel } from "#office/devices/changes
 import type { DeviceDocument } from "#office/devices/schemas";
 import { sensorChoice } from "#office/rooms/changes";
 import type { ReadingDocument } from "#office/rooms/schemas";
+import { sensorName } from "#office/rooms/shared/sensor-name";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { administer, change } from "../connection/requests.ts";
@@ -14,7 +15,6 @@ import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms
 import { Folded, type Option, Select } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { sensorName } from "../texts/sensor-name.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";

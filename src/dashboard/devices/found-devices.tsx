@@ -1,5 +1,6 @@
 import type { TFunction } from "i18next";
 import { useMemo, useRef, useState } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
 import { OUTPUT_KINDS } from "#base/readings/output";
 import { deviceChange, passwordChange } from "#office/devices/changes";
@@ -14,7 +15,6 @@ import { Folded, SmallButton } from "../parts/controls.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 import { piName, signalText, valuesText } from "./device-list.tsx";
 import { placed, RoomChoice } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";

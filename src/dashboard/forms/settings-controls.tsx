@@ -4,7 +4,7 @@ import { secretHint, type Values } from "#base/settings/values";
 import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
+import { optionalText } from "#base/language/optional-text";
 import { useForm } from "./form-context.ts";
 import { type controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
 

@@ -8,7 +8,7 @@ import { RULE_DAYS } from "#config/shared/advice-rule";
 import { adviceIn } from "#office/settings/shared/ready-rules";
 import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
+import { optionalText } from "#base/language/optional-text";
 import { controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
 
 /** The catalogue of the settings, and texts for what the schema describes. */

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { NAME_LENGTH_MAX } from "#base/readings/reading";
 import { roomKey } from "#base/text/room-name";
 import type { FindingDocument } from "#doctor/schemas";
@@ -12,7 +13,6 @@ import { placed, RoomNames } from "../devices/room-choice.tsx";
 import { Rename } from "../forms/rename.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 import { PiUpdate } from "../updates/pi-update.tsx";
 import { Facts, PiState, Problems } from "./pi-list.tsx";
 import { RemovePi } from "./remove-pi.tsx";

@@ -3,13 +3,13 @@
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
 import { groupBy } from "#base/group-by";
+import { optionalText } from "#base/language/optional-text";
 import { inOrder, isFor, type ProblemAudience } from "#base/problems/order";
 import type { Problem, ProblemSubject } from "#base/problems/problem";
 import { problemTitle } from "#office/alerts/shared/title";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 
 export type ProblemList = readonly Problem[];
 

@@ -1,5 +1,6 @@
 import type { RenderableProps } from "preact";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { sensorName } from "#office/rooms/shared/sensor-name";
 import { adviceIn } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -15,7 +16,6 @@ import { useProblems } from "../problems/reader-problems.ts";
 import { withoutLook } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { sensorName } from "../texts/sensor-name.ts";
 import { Target, TargetActions } from "../thermostats/target.tsx";
 import { BookingList } from "./bookings.tsx";
 import { useRoomPanel } from "./edit-room.tsx";

@@ -1,3 +1,4 @@
+import { optionalText } from "#base/language/optional-text";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
 import type { Values } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/advice-rule";
@@ -6,7 +7,6 @@ import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 
 export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
 

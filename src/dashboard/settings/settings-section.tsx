@@ -1,11 +1,11 @@
 import { useRef } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { mappingOf, type Values, withValue } from "#base/settings/values";
 import { sectionOf } from "#office/settings/shared/setup-pages";
 import { useForm } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Fields, List, Mistake } from "../forms/settings-form.tsx";
 import { Rules } from "../rules/rules.tsx";
-import { optionalText } from "../texts/optional-text.ts";
 import { WeekSettings } from "./week-settings.tsx";
 
 const VISITOR_ROLES = ["use", "view", "none"] as const;

@@ -1,4 +1,5 @@
 import "./updates.css";
+import { optionalText } from "#base/language/optional-text";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { restartChange } from "#office/updates/changes";
 import type { PiUpdateDocument } from "#office/updates/schemas";
@@ -6,7 +7,6 @@ import { change } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
 import { useTexts } from "../texts/locale.ts";
-import { optionalText } from "../texts/optional-text.ts";
 import { useUpdates } from "./use-updates.ts";
 
 /** The section on the page of one Pi. A Pi without an updater has none. */

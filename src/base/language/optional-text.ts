@@ -1,5 +1,5 @@
 import type { TFunction } from "i18next";
-import type { Catalogues } from "#base/language/catalogues";
+import type { Catalogues } from "./catalogues.ts";
 
 /** i18next takes an empty default for none, and then returns the key. */
 const MISSING = "\0";
