@@ -10,6 +10,8 @@ import type { OccupancyView } from "#office/rooms/views";
 import { FakeOffice, reading } from "../support/api-fake-office.ts";
 import { LiveReader, serveFake } from "../support/api-harness.ts";
 import { card, launch, openView, screenshot, skip, waitForText } from "./chromium.ts";
+import { fakeReport, serveReports } from "./fake-report.ts";
+import { serveOffice } from "./layout/offices.ts";
 import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
 
 /** Without the views that are loaded on demand. */
@@ -317,4 +319,32 @@ test("a hostile page can't read, write, watch or frame the node", {
   const reader = new LiveReader(port);
   await reader.message(0);
   reader.socket.close();
+});
+
+test("a dial shows the room's reading, also while its thermostat lags", {
+  skip,
+}, async (context) => {
+  const { origin } = await serveOffice(context, "good");
+  const { page } = await openPage(browser, context, Number(new URL(origin).port));
+  await page.routeWebSocket(/\/v1\/live/, (socket) => {
+    socket.connectToServer().onMessage((text) => {
+      socket.send(String(text).replace(/"temperature":[\d.]+/g, '"temperature":19'));
+    });
+  });
+
+  await page.goto(`${origin}/?language=en#/room/lab`);
+
+  await waitForText(page.locator(".dial"), /Now 21\.5°/);
+});
+
+test("the report warns of no time that rounds to zero", { skip }, async (context) => {
+  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { page } = await openPage(browser, context, port);
+  const report = fakeReport(1);
+  const office = { ...report.office, heating_empty_h: 0.04, cooling_empty_h: 0.06 };
+  await serveReports(page, [{ ...report, office }]);
+
+  await openView(page, "Report");
+
+  await waitForText(page.locator(".totals"), /Heating27\sh\s*Cooling25\sh 0\.1\sh empty/);
 });

@@ -133,12 +133,18 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
     );
   }
   const unit = column === "energy_kwh" ? "kWh" : "h";
-  const text = (one: number) => `${format.number(one, one < 10 && one % 1 ? 1 : 0)}\u00a0${unit}`;
+  const text = (one: number) => `${format.number(one, one % 1 ? 1 : 0)}\u00a0${unit}`;
   const part = EMPTY_PARTS[column];
-  const empty = part && figures[part];
+  const whole = rounded(value);
+  const empty = rounded((part && figures[part]) ?? 0);
   return (
-    <span class={value === 0 ? "zero" : undefined}>
-      {text(value)} {empty ? <small>{t("empty", { hours: text(empty) })}</small> : null}
+    <span class={whole === 0 ? "zero" : undefined}>
+      {text(whole)} {empty > 0 && <small>{t("empty", { hours: text(empty) })}</small>}
     </span>
   );
+}
+
+/** The shown figure decides on the look, so that a minute gives no warning of "0.0 h". */
+function rounded(figure: number): number {
+  return Number(figure.toFixed(figure < 10 ? 1 : 0));
 }

@@ -35,7 +35,10 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
   const t = useTexts("week");
   const [error, setError] = useState("");
   const why = useRef<HTMLParagraphElement>(null);
-  const { room: key, mode, modes, state, preset, temperature, target, saving } = thermostat;
+  const { room: key, mode, modes, state, preset, target, saving } = thermostat;
+  // The thermostat's copy of this reading arrives seconds later.
+  const reading = room.readings.temperature;
+  const temperature = reading === undefined || reading.stale ? null : Number(reading.value);
   const isAllowed = may(useUser(), "use", key);
   const last = lastTarget(room);
   const today = typeof last?.value === "number" ? last.value : null;
@@ -80,7 +83,10 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
           </p>
         </div>
         <p class={isFault ? "because fault" : "because"} role="status" tabindex={-1} ref={why}>
-          {explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees })}
+          {explainThermostat({ ...thermostat, temperature }, format.formats, {
+            nowMs: nodeNowMs(),
+            degrees,
+          })}
         </p>
         {outputs
           .filter((one) => one.wanted === null || one.mode !== "automatic")
