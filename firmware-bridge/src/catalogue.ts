@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "#base/id";
+import { differenceIn } from "#base/language/degrees";
 import { isKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { err, ok, type Result } from "#base/result";
@@ -37,7 +38,8 @@ const channel = v.pipe(
 
 /** A chip on a warm Pi is off by up to 15 °C. More is a mistake, such as a reference in °F. */
 const OFFSET_DEGC_MAX = 20;
-const OFFSET_ALLOWED = `at most ${OFFSET_DEGC_MAX} °C for a temperature: check the reference`;
+const OFFSET_LIMIT = `${OFFSET_DEGC_MAX} °C (${differenceIn(OFFSET_DEGC_MAX, "F")} °F)`;
+const OFFSET_ALLOWED = `at most ${OFFSET_LIMIT} for a temperature: check the reference`;
 const isLikelyOffset = ([name, offset]: [string, number]) =>
   !name.endsWith("temperature") || Math.abs(offset) <= OFFSET_DEGC_MAX;
 

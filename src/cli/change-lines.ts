@@ -2,12 +2,13 @@ import * as v from "valibot";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
 import { deviceSchema } from "#office/devices/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
+import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
 import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "./cli.ts";
-import { terminalFormats } from "./format.ts";
+import { quantity, terminalFormats } from "./format.ts";
 import { roomNames } from "./room-names.ts";
 
-/** The changes that have a sentence, each with it. Settings keep the keys that commands take. */
+/** The changes that have a sentence, each with it. */
 export async function withSentences<C extends AuthoredChange>(cli: Cli, changes: readonly C[]) {
   const [{ degrees }, room, pis, devices] = await Promise.all([
     cli.api.get("/v1/node", selfSchema),
@@ -15,15 +16,20 @@ export async function withSentences<C extends AuthoredChange>(cli: Cli, changes:
     cli.api.get("/v1/nodes", v.array(nodeSchema)),
     cli.api.get("/v1/devices", v.array(deviceSchema)),
   ]);
+  const formats = terminalFormats("LC_NUMERIC");
+  const names = new SettingNames(formats, degrees);
   const sentences = changeSentences(changes, {
     language: "en",
-    locale: terminalFormats("LC_NUMERIC").locale,
+    locale: formats.locale,
     degrees,
     room,
     pi: (id) => pis.find((one) => one.id === id)?.name,
     device: (id) => devices.find((one) => one.id === id)?.name,
-    setting: (key) => key,
-    settingValue: (_, value) => valueText(value),
+    setting: (key) => names.fullTitle(key),
+    settingValue: (key, value) =>
+      kindOfSetting(key) && typeof value === "number"
+        ? quantity(value, "degC", degrees)
+        : valueText(value),
   });
   return changes
     .map((change, at) => ({ ...change, sentence: sentences[at] ?? "" }))

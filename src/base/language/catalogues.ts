@@ -13,6 +13,7 @@ export interface Catalogues {
   "output-reasons": typeof import("../../locales/en/output-reasons.json");
   "problem-titles": typeof import("../../locales/en/problem-titles.json");
   problems: typeof import("../../locales/en/problems.json");
+  settings: typeof import("../../locales/en/settings.json");
   "thermostat-states": typeof import("../../locales/en/thermostat-states.json");
 
   // Only the page uses these.
@@ -27,7 +28,6 @@ export interface Catalogues {
   people: typeof import("../../locales/en/people.json");
   report: typeof import("../../locales/en/report.json");
   "room-panel": typeof import("../../locales/en/room-panel.json");
-  settings: typeof import("../../locales/en/settings.json");
   updates: typeof import("../../locales/en/updates.json");
   week: typeof import("../../locales/en/week.json");
 }

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { isMapping } from "#base/settings/values";
 import type { LogDocument } from "#office/access/schemas";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
 import type { DeviceDocument } from "#office/devices/schemas";
-import { sectionOf } from "#office/settings/shared/setup-pages";
 import type { LiveOffice } from "../connection/office.ts";
 import { useDocument } from "../forms/forms.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
@@ -11,7 +11,6 @@ import { SmallButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { optionalText } from "#base/language/optional-text";
 
 const ROWS_AT_ONCE = 20;
 
@@ -60,7 +59,7 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
     room: roomName,
     pi: (id) => office.nodes.get(id)?.name,
     device: (id) => devices.find((one) => one.id === id)?.name,
-    setting: (key) => settingTitle(key, texts),
+    setting: (key) => texts.names.fullTitle(key),
     settingValue: (key, value) =>
       key.startsWith("advice.") && isMapping(value)
         ? ruleSentence(value, office, locale, texts)
@@ -69,18 +68,6 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
   return changes
     .map((change, at) => ({ ...change, sentence: sentences[at] }))
     .filter(({ sentence }) => sentence);
-}
-
-/** With its section, because several settings are called "URL". */
-export function settingTitle(key: string, texts: SettingsTexts): string {
-  const { title } = texts.field(key, "");
-  if (key.includes(".") && sectionOf(key) === key) return `“${title}”`;
-
-  const [section = "", ...inner] = key.split(".");
-  // The page makes up the key of a destination, so it tells the reader nothing.
-  const entries = section === "announce" ? [] : inner.slice(0, -1);
-  const place = [texts.field(section, "").title, ...entries];
-  return `“${title}” (${place.join(", ")})`;
 }
 
 function valueText(key: string, value: unknown, texts: SettingsTexts): string {

@@ -7,7 +7,6 @@ import { type Fields, Form, useDocument } from "../forms/forms.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { settingTitle } from "./log.tsx";
 
 interface Props {
   readonly person: { readonly name: string; readonly key: string };
@@ -32,7 +31,7 @@ export function RemoveAdministrator({ person: { name, key }, close }: Props) {
   const suspect = pis.filter(({ isSuspect }) => isSuspect);
   const secrets = found.document.secrets.map((secret) => {
     const [table, id = ""] = secret.split("/");
-    if (table === "setting") return settingTitle(id, settingsTexts(locale));
+    if (table === "setting") return settingsTexts(locale).names.fullTitle(id);
     if (table === "calendar") return t("calendarOf", { room: roomName(id) });
     return t("passwordOf", { device: devices?.find((one) => one.id === id)?.name ?? id });
   });

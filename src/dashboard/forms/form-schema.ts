@@ -40,11 +40,6 @@ export function isRare(name: string): boolean {
   return RARE.test(name);
 }
 
-/** The kind of a number that has no setting `kind` beside it. */
-export function kindOfSetting(path: string): "temperature" | undefined {
-  return path.startsWith("thermostat.") ? "temperature" : undefined;
-}
-
 export function isYes(value: unknown): boolean {
   return value === true || value === "yes" || value === "on";
 }

@@ -1,12 +1,13 @@
 import { useState } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { unitOf } from "#base/readings/kind";
 import { secretHint, type Values } from "#base/settings/values";
+import { kindOfSetting } from "#office/settings/shared/setting-names";
 import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { optionalText } from "#base/language/optional-text";
 import { useForm } from "./form-context.ts";
-import { type controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
+import { type controlFor, type FormSchema, isYes } from "./form-schema.ts";
 
 export interface FieldProps {
   readonly schema: FormSchema;
@@ -186,7 +187,7 @@ function Hours({ common, title, text, changeText }: InputProps) {
 }
 
 /** Numbers that are added to another value. */
-const DIFFERENCES = ["above_target", "below_target", "hysteresis"];
+const DIFFERENCES = ["above_target", "below_target", "hysteresis", "temperature_offset"];
 
 /** A number of a measured kind. Temperatures are stored in °C, and typed in the page's unit. */
 function Amount({ common, schema, name, path, around, value, change }: InputProps) {

@@ -65,9 +65,9 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
 }
 
 export function Field(props: FieldProps) {
-  const { schema, name, path, value, change } = props;
+  const { schema, name, path, value, around, change } = props;
   const form = useForm();
-  const { title, help } = form.texts.field(path, schema.description);
+  const { title, help } = form.texts.field(path, schema.description, around.to?.toString());
   const control = controlFor(schema, name, value);
   if (control === "list") return <List {...props} />;
   if (control === "group") {

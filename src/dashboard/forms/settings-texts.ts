@@ -1,23 +1,26 @@
 import type { TFunction } from "i18next";
 import { LANGUAGE_CODES } from "#base/language/languages";
+import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
 import { KINDS, type Kind } from "#base/readings/kind";
 import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/advice-rule";
 import { adviceIn } from "#office/settings/shared/ready-rules";
+import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
 import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
-import { optionalText } from "#base/language/optional-text";
-import { controlFor, type FormSchema, isYes, kindOfSetting } from "./form-schema.ts";
+import { controlFor, type FormSchema, isYes } from "./form-schema.ts";
 
 /** The catalogue of the settings, and texts for what the schema describes. */
 export interface SettingsTexts {
   readonly t: TFunction<"settings">;
+  readonly names: SettingNames;
   /** A setting that has no text yet shows its name and description in the schema. */
   field(
     path: string,
     description: string | undefined,
+    type?: string,
   ): { readonly title: string; readonly help: string };
   /** The text for a mistake that a node found. */
   mistake(mistake: InputMistake): string;
@@ -30,12 +33,11 @@ export interface SettingsTexts {
 
 export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   const t = textsIn(settings.language, "settings");
-  const field: SettingsTexts["field"] = (path, description = "") => {
-    const key = path.replace(/^(advice|announce)\.[^.]+/, "$1");
-    const name = (key.split(".").at(-1) ?? "").replaceAll("_", " ");
-    const title = optionalText(t, "titles", key) ?? name.charAt(0).toUpperCase() + name.slice(1);
-    return { title, help: optionalText(t, "helps", key) ?? description.replaceAll("`", "") };
-  };
+  const names = new SettingNames(format.formats, settings.degrees);
+  const field: SettingsTexts["field"] = (path, description = "", type) => ({
+    title: names.title(path),
+    help: names.help(path, type) ?? description.replaceAll("`", ""),
+  });
   const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
     const text = optionalText(t, "mistakeTexts", type, figures);
     if (text !== undefined) return text;
@@ -76,5 +78,5 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
     }
   };
   const example = (text: string) => adviceIn(settings.language, text);
-  return { t, field, mistake, word, example, value: valueText };
+  return { t, names, field, mistake, word, example, value: valueText };
 }

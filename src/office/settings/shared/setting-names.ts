@@ -1,0 +1,54 @@
+// The names of settings for people, on the page and in commands.
+
+import { type Degrees, differenceIn } from "#base/language/degrees";
+import type { Formats } from "#base/language/formats";
+import { optionalText } from "#base/language/optional-text";
+import { textsIn } from "#base/language/translate";
+import { sectionOf } from "./setup-pages.ts";
+
+/** Each `path` names a setting, such as `presence.away_after`. */
+export class SettingNames {
+  constructor(
+    private readonly formats: Formats,
+    private readonly degrees: Degrees,
+  ) {}
+
+  /** A setting that has no text yet shows its name. */
+  title(path: string): string {
+    const name = (keyOf(path).split(".").at(-1) ?? "").replaceAll("_", " ");
+    return this.text("titles", path) ?? name.charAt(0).toUpperCase() + name.slice(1);
+  }
+
+  /** In quotes and with its section, because several settings are called "URL". */
+  fullTitle(path: string): string {
+    const title = `“${this.title(path)}”`;
+    if (path.includes(".") && sectionOf(path) === path) return title;
+
+    const [section = "", ...inner] = path.split(".");
+    // The page makes up the key of a destination, so it tells the reader nothing.
+    const entries = section === "announce" ? [] : inner.slice(0, -1);
+    return `${title} (${[this.title(section), ...entries].join(", ")})`;
+  }
+
+  /** A type of destination, such as "mqtt", may have its own help. Undefined if there is none. */
+  help(path: string, type?: string): string | undefined {
+    return (type && this.text("helps", `${path}_${type}`)) || this.text("helps", path);
+  }
+
+  private text(group: "titles" | "helps", path: string): string | undefined {
+    const { formats, degrees } = this;
+    const degree = `${formats.number(differenceIn(1, degrees), 1)}\u00a0°${degrees}`;
+    const t = textsIn(formats.language, "settings");
+    return optionalText(t, group, keyOf(path), { degree });
+  }
+}
+
+/** The kind of a number that has no setting `kind` beside it. */
+export function kindOfSetting(path: string): "temperature" | undefined {
+  return /^thermostat\.|\.temperature_offset$/.test(path) ? "temperature" : undefined;
+}
+
+/** All items of a list share their texts. */
+function keyOf(path: string): string {
+  return path.replace(/^(advice|announce)\.[^.]+/, "$1");
+}
