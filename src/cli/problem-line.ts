@@ -2,7 +2,7 @@ import type { Degrees } from "#base/language/degrees";
 import type { Problem } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
 import type { AccessDocument } from "#office/access/schemas";
-import { quantity } from "./format.ts";
+import { quantity, terminalFormats } from "./format.ts";
 import type { Cell } from "./table.ts";
 
 /** More problems are only counted. */
@@ -26,7 +26,10 @@ export function problemList(
 /** "Heater in lab: it does not answer: check its power" */
 export function problemLine(problem: Problem, degrees: Degrees): string {
   const { subject, room, reported_by: reporters = [] } = problem;
-  const sentence = problemSentence(problem, "en", (degC) => quantity(degC, "degC", degrees));
+  const sentence = problemSentence(problem, "en", {
+    formats: terminalFormats("LC_TIME"),
+    degrees: (degC) => quantity(degC, "degC", degrees),
+  });
   if (subject.kind === "device") return `${subject.name} in ${room}: ${sentence}`;
 
   const seenBy = reporters.length === 1 ? `, says ${reporters[0]}` : "";

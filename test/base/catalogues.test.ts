@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { Formats } from "#base/language/formats";
 import { closestLanguage, LANGUAGE_TAGS } from "#base/language/languages";
+import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
 import { problemSentence } from "#base/problems/sentence";
 import { catalogueFiles } from "#catalogue-files";
-import { optionalText } from "#base/language/optional-text";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
 test("a name that looks like a placeholder or a key stays as it is", () => {
@@ -99,4 +100,23 @@ test("a problem has a singular, and a sentence even without its count", () => {
 
   assert.match(problemSentence({ type, figures: { count: 1 } }, "en"), /1 more problem:/);
   assert.match(problemSentence({ type, figures: {} }, "en"), /\? more problems:/);
+});
+
+test("a Pi that is cut off from one other Pi does not count", () => {
+  const sentence = (others: number) =>
+    problemSentence({ type: "pi-cut-off", figures: { reached: 0, others } }, "en");
+
+  assert.match(sentence(1), /^it can't reach the other Pi:/);
+  assert.match(sentence(2), /^it reaches 0 of 2 other Pis:/);
+});
+
+test("the dates of a problem follow its reader, and stay ISO for the API", () => {
+  const reader = { formats: new Formats("en", "en-US"), degrees: String };
+  const figures = { time: "an impossible time", office_time: "2027-01-04 14:05 UTC" };
+  const clock = problemSentence({ type: "clock-wrong", figures }, "en", reader);
+  const expired = { type: "certificate-expired", figures: { day: "2027-01-04" } };
+
+  assert.match(clock, /says an impossible time, the others Jan 4, 2027 2:05 PM UTC:/);
+  assert.match(problemSentence(expired, "en", reader), /on Jan 4, 2027:/);
+  assert.match(problemSentence(expired, "en"), /on 2027-01-04:/);
 });

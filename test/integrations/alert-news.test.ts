@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { Formats } from "#base/language/formats";
 import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { PROBLEM_TYPES, rulesOf } from "#base/problems/problem-types";
@@ -94,7 +95,9 @@ for (const [language, solved] of [
       if (isNever) continue;
 
       const [alert = "", ...more] = await during(MINUTE_MS, one);
-      assert.ok(alert.endsWith(harmless(problemSentence(one, language))), `${type}: ${alert}`);
+      const reader = { formats: new Formats(language), degrees: (degC: number) => `${degC} °C` };
+      const sentence = problemSentence(one, language, reader);
+      assert.ok(alert.endsWith(harmless(sentence)), `${type}: ${alert}`);
       assert.match(alert, one.subject.kind === "office" ? /office|escritório/ : /Thing/, type);
       const [end = "", ...later] = await during(5 * MINUTE_MS);
       assert.match(end, solved, type);

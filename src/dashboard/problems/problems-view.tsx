@@ -85,7 +85,10 @@ export function Sentences({ problems }: { problems: ProblemList }) {
 
 /** It is not changed to a capital letter: it may begin with a name. The style does that. */
 export function sentenceOf(problem: Problem, { settings, format }: Locale): string {
-  return problemSentence(problem, settings.language, format.temperature);
+  return problemSentence(problem, settings.language, {
+    formats: format.formats,
+    degrees: format.temperature,
+  });
 }
 
 /** More Pis with the same problem are only counted. */

@@ -51,8 +51,12 @@ export class AlertText {
   }
 
   alert(problems: readonly Problem[]): string {
+    const { degrees: unit, locale } = this.context.config.office;
+    const formats = new Formats(this.language, locale);
+    const degrees = (degC: number) => `${formats.number(fromCelsius(degC, unit), 1)} °${unit}`;
+
     const lines = problems.map((problem) => {
-      const text = problemSentence(problem, this.language, (degC) => this.degrees(degC));
+      const text = problemSentence(problem, this.language, { formats, degrees });
       return { ...problem, text };
     });
     return this.message(this.t("alert"), lines);
@@ -70,12 +74,6 @@ export class AlertText {
     const usual = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
     if (usual !== undefined) return t(usual);
     return t("over", { title: problemTitle({ type, subject, text }, language) });
-  }
-
-  private degrees(degC: number): string {
-    const { degrees, locale } = this.context.config.office;
-    const formats = new Formats(this.language, locale);
-    return `${formats.number(fromCelsius(degC, degrees), 1)} °${degrees}`;
   }
 
   /** One line for each different text, with the subjects that have it. */

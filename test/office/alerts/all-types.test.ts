@@ -3,6 +3,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import { Formats } from "#base/language/formats";
 import { type Problem, problemOf } from "#base/problems/problem";
 import {
   HICCUP_MS,
@@ -12,6 +13,7 @@ import {
 } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
 import { SECOND_MS } from "#base/time/time";
+import { terminalFormats } from "#cli/format";
 import { problemList } from "#cli/problem-line";
 import type { Feature } from "#feature/feature";
 import type { AlertDocument } from "#office/alerts/schemas";
@@ -21,6 +23,7 @@ import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
 const ALL = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];
 const QUESTIONS = { en: "is everything working", pt: "está tudo a funcionar" } as const;
+const TERMINAL = { formats: terminalFormats("LC_TIME"), degrees: (degC: number) => `${degC} °C` };
 
 function exampleOf(type: ProblemType, { subject: kind, example }: ProblemRules): Problem {
   const subject = { kind, id: "example", name: "Example" };
@@ -58,14 +61,15 @@ test("the API, ask, status and the metrics name each type while it lasts", async
     const samples = pi.context.metrics("own").flatMap(({ samples }) => samples);
     const views = [
       alerts.some(({ id }) => id === problem.id),
-      status.some((line) => line.endsWith(problem.text)),
+      status.some((line) => line.endsWith(problemSentence(problem, "en", TERMINAL))),
       samples.some(({ labels }) => labels.type === problem.type),
     ];
     for (const language of ["en", "pt"] as const) {
       const question = encodeURIComponent(QUESTIONS[language]);
       const { answer } = await pi.call<AnswerDocument>(`GET /v1/ask?q=${question}`);
       // Answers write temperatures in their own way, and may begin with a capital letter.
-      const words = problemSentence(problem, language, () => "\n").split("\n");
+      const reader = { formats: new Formats(language), degrees: () => "\n" };
+      const words = problemSentence(problem, language, reader).split("\n");
       views.push(words.every((part) => answer.includes(part.slice(1))));
     }
     return views;

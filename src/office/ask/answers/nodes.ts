@@ -81,7 +81,10 @@ function problemLines(view: AskView, phrasing: Phrasing, problems: readonly Prob
 function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): AnswerLine {
   const { subject, room } = problem;
   const degrees = (degC: number) => phrasing.value("temperature", degC);
-  const detail = problemSentence(problem, phrasing.language.name, degrees);
+  const detail = problemSentence(problem, phrasing.language.name, {
+    formats: phrasing.formats,
+    degrees,
+  });
   if (subject.kind === "office") return { text: `${capitalized(detail)}.` };
 
   const pi = view.nodes.find(({ id }) => subject.kind === "pi" && id === subject.id);
