@@ -67,7 +67,7 @@ test("commands with a real node, then Ctrl-C", async (context) => {
   };
   await ask("device", "add", "push", "--name", "box");
   await push({ cli, api, dir }, 21.5);
-  assert.match(await ask("status"), /lab-pi in lab\n1 of 1 Pis online/);
+  assert.match(await ask("status"), /lab-pi in lab\n1 Pi online/);
   assert.match(await ask("rooms"), /lab +21\.5 °C/);
   assert.match(await ask("rooms", "lab"), /temperature +21\.5 °C/);
   assert.match(await ask("network"), /No Pi has reported a host.*neighbours\.record/s);

@@ -170,7 +170,7 @@ const outputs: Readonly<Record<string, readonly RegExp[]>> = {
     /kitchen-pi +direct +1\.3 ms +900 B +12 MB/,
   ],
   rooms: [/^ROOM +TEMP/, /lab +21\.5 °C +in use +3 s ago/],
-  "rooms lab": [/temperature +21\.5 °C +21 °C +3 s ago +lab-pi\/box/, /turn the AC on/],
+  "rooms lab": [/temperature +21\.5 °C +21 °C +3 s ago +box \(lab-pi\)/, /turn the AC on/],
   network: [
     /53:01 +192\.0\.2\.1 \+1 +Printer +Brother +now +watched/,
     /00:02 +- +Bob +private address +2026-11-2\d \d\d:\d\d\n/,
@@ -402,9 +402,9 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
   send({ type: "change", nodes: [{ ...NODES[1], state: "alive" }], network: [] });
   await until("the node's line", () => /kitchen-pi is online/.test(cli.stdout));
   const lines = [
-    "08:00:00  lab  temperature  21.5 °C  lab-pi/box",
-    "08:00:00  lab  motion  yes  lab-pi/box",
-    "08:00:00  lab  temperature  22 °C  lab-pi/box",
+    "08:00:00  lab  temperature  21.5 °C  box (lab-pi)",
+    "08:00:00  lab  motion  yes  box (lab-pi)",
+    "08:00:00  lab  temperature  22 °C  box (lab-pi)",
     "          Ana arrived in lab",
     "          Ana is now in Canteen",
     "          Ana left",

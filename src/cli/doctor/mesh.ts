@@ -7,6 +7,7 @@ import { type Finding, fine, warning } from "#doctor/finding";
 import { alertSchema } from "#office/alerts/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
 import { readingSchema, roomSchema } from "#office/rooms/schemas";
+import { sensorName } from "#office/rooms/shared/sensor-name";
 import { selfSchema } from "#office/status/schemas";
 import { ApiError, emptyIfFailed, type NodeClient } from "../client.ts";
 import { quantity, roomTitle } from "../format.ts";
@@ -51,6 +52,7 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
 
 /** Finds sensors of one room that differ so much that one of them must be wrong. */
 async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
+  const { degrees } = await client.get("/v1/node", selfSchema);
   const all = await client.get("/v1/readings", v.array(readingSchema));
   const rooms = await client.get("/v1/rooms", v.array(roomSchema));
   return rooms.flatMap(({ room, name, readings }) =>
@@ -63,7 +65,9 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
       const high = used.at(-1);
       if (low === undefined || high === undefined) return [];
       if (Number(high.value) - Number(low.value) <= jumpMax) return [];
-      const values = [low, high].map((one) => `${one.sensor} ${quantity(one.value, one.unit)}`);
+      const values = [low, high].map(
+        (one) => `${sensorName(one.sensor)} ${quantity(one.value, one.unit, degrees)}`,
+      );
       const fix = `choose one: watercooler device choose DEVICE ${kind}`;
       const title = roomTitle({ room, name });
       return [warning("rooms", `sensors of ${title} differ in ${kind}: ${values.join(", ")}`, fix)];

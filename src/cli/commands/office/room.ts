@@ -5,6 +5,7 @@ import type { Degrees } from "#base/language/degrees";
 import { calendarChange } from "#office/calendars/changes";
 import { feedCheckSchema } from "#office/calendars/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
+import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { Cli } from "../../cli.ts";
 import { ago, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";
@@ -110,7 +111,8 @@ function readingTable(cli: Cli, { readings, targets }: RoomDocument, degrees: De
         : `${by} set ${quantity(value, target?.unit ?? "", degrees)} at the same time`,
     );
     const notes = [now?.stale ? "old" : "", now?.simulated ? "simulated" : "", ...conflicts];
-    return { kind, now, target, sensors: now && (now.sensors.join(", ") || now.sensor), notes };
+    const sensors = now && (now.sensors.map(sensorName).join(", ") || sensorName(now.sensor));
+    return { kind, now, target, sensors, notes };
   });
   return cli.table(rows, [
     { title: "KIND", cell: ({ kind }) => kind },

@@ -80,7 +80,8 @@ function unseenMembers(members: readonly MemberDocument[]): string {
 
 function headline(self: SelfDocument, nodes: readonly NodeDocument[]): string {
   const online = nodes.filter(({ state }) => state === "alive").length;
-  const lines = [`${self.name} in ${self.room}`, `${online} of ${nodes.length} Pis online`];
+  const pis = nodes.length === 1 ? "1 Pi" : `${online} of ${nodes.length} Pis`;
+  const lines = [`${self.name} in ${self.room}`, `${pis} online`];
   const [page] = nodes.find(({ id }) => id === self.id)?.api ?? [];
   if (self.office_url !== null) lines.push(`Page: ${self.office_url}, from any Pi that runs`);
   if (page !== undefined) lines.push(`${self.office_url === null ? "Page" : "This Pi"}: ${page}`);

@@ -12,6 +12,7 @@ import { nodeSchema } from "#office/nodes/schemas";
 import type { PersonDocument } from "#office/people/schemas";
 import { personSchema } from "#office/people/schemas";
 import { roomSchema } from "#office/rooms/schemas";
+import { sensorName } from "#office/rooms/shared/sensor-name";
 import { blocks } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { ApiError, unreachable } from "../../client.ts";
@@ -181,7 +182,8 @@ function printRooms(
       const state = notes.filter((note) => note !== "").join("  ");
       const key = `${room} ${kind}`;
       const time = localSeconds(new Date(at));
-      const columns = [time, roomTitle({ room, name }), kind, state, sensor, trend(key, at, value)];
+      const source = sensorName(sensor);
+      const columns = [time, roomTitle({ room, name }), kind, state, source, trend(key, at, value)];
       print(key, state, columns.filter((column) => column !== "").join("  "));
     }
   }
