@@ -1,8 +1,10 @@
+import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { defineConfig, type Plugin } from "vite";
+import { LANGUAGE_TAGS } from "../base/language/languages.ts";
 
 const ROOT = fileURLToPath(new URL(".", import.meta.url));
 const GZIP_LEVEL = 9;
@@ -36,10 +38,28 @@ const listFiles: Plugin = {
   },
 };
 
+/** A browser that can't run the page can't choose a language either, so it shows all. */
+const oldBrowserNotice: Plugin = {
+  name: "old-browser-notice",
+  async transformIndexHtml(html) {
+    const notices = await Promise.all(Object.values(LANGUAGE_TAGS).map(noticeIn));
+    return html.replace("<!-- old-browser -->", () => notices.join(""));
+  },
+};
+
+async function noticeIn(tag: string): Promise<string> {
+  const path = join(ROOT, "../locales", tag, "common.json");
+  if (!existsSync(path)) return "";
+
+  const { oldBrowser = "" }: { oldBrowser?: string } = JSON.parse(await readFile(path, "utf8"));
+  const text = oldBrowser.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  return text && `<p class="old-browser" lang="${tag}">${text}</p>`;
+}
+
 export default defineConfig({
   root: ROOT,
   base: "/",
-  plugins: [compress(), listFiles],
+  plugins: [compress(), listFiles, oldBrowserNotice],
   build: {
     outDir: fileURLToPath(new URL("../../dist/dashboard", import.meta.url)),
     emptyOutDir: true,

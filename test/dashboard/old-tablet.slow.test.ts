@@ -53,4 +53,5 @@ test("a browser that can't run the page says so", { skip }, async (context) => {
   await page.route("**/*.js", (route) => route.fulfill({ body: "this is no JavaScript" }));
   await page.goto(`http://127.0.0.1:${port}/`);
   await page.getByText("this browser is too old").waitFor({ timeout: 30_000 });
+  await page.getByText("este navegador é demasiado antigo").waitFor();
 });
