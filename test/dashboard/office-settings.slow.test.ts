@@ -242,7 +242,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await page.getByText("Saved. All connected Pis use it now.").waitFor();
   const added = {
     kind: "temperature",
-    above: 25.56,
+    above: 25.5556,
     for: "15min",
     hysteresis: 2,
     say: "Close the blinds.",

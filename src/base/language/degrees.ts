@@ -7,8 +7,10 @@ export function fromCelsius(degC: number, degrees: Degrees): number {
   return differenceIn(degC, degrees) + SCALES[degrees].freezing;
 }
 
+/** It has four decimals. With two, 71 °F would come back as 71.01 °F. */
 export function toCelsius(value: number, degrees: Degrees): number {
-  return (value - SCALES[degrees].freezing) / SCALES[degrees].factor;
+  const { freezing, factor } = SCALES[degrees];
+  return Number(((value - freezing) / factor).toFixed(4));
 }
 
 /** The distance between two temperatures: 1 °C warmer is 1.8 °F warmer. */

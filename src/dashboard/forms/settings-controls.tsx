@@ -201,7 +201,7 @@ function Amount({ common, schema, name, path, around, value, change }: InputProp
       ? rounded(format.toUserUnit(kind, stored) - zero, 1)
       : stored;
   const storedOf = (text: string) =>
-    isDegrees ? rounded(format.toCelsius(Number(text) + zero), 2) : Number(text);
+    isDegrees ? format.toCelsius(Number(text) + zero) : Number(text);
   // The typed text stays as it is, also "1.0".
   const shown = typed !== "" && storedOf(typed) === value ? typed : String(shownOf(value) ?? "");
   return (

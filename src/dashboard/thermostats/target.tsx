@@ -104,11 +104,11 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
     const isOwn = value !== null && stored !== undefined && values.includes(stored);
     const first = isOwn && performance.now() < series.current.endMs ? before : (stored ?? null);
     const endMs = performance.now() + UNDO_MS;
-    series.current = { values: [...(isOwn ? values : []), rounded(value)], before: first, endMs };
+    series.current = { values: [...(isOwn ? values : []), value], before: first, endMs };
     const from = stored ?? scheduled;
-    const result = await change([targetChange(room, "temperature", rounded(value), first, from)]);
+    const result = await change([targetChange(room, "temperature", value, first, from)]);
     // The same value again changes nothing that would end the wait.
-    if (!result.ok || (rounded(value) === stored && !timer.current)) setEdited(undefined);
+    if (!result.ok || (value === stored && !timer.current)) setEdited(undefined);
     if (!result.ok) setError(errorText(result, t));
   };
 
@@ -214,10 +214,6 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
       )}
     </>
   );
-}
-
-function rounded(degC: number | null): number | null {
-  return degC === null ? null : Math.round(degC * 100) / 100;
 }
 
 function Difference({ temperature, target }: { temperature: number; target: number }) {

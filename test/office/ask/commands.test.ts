@@ -128,7 +128,7 @@ test("a command is passed on to the asker, in the units of the API", async () =>
   assert.deepEqual(await target("set the lab to 70"), {
     room: "lab",
     kind: "temperature",
-    value: 21.1,
+    value: 21.1111,
   });
   assert.equal(await target("set the lab to 70 celsius"), undefined);
 });

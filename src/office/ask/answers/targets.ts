@@ -84,7 +84,7 @@ export const answerSetTarget: Answering<"set-target"> = (
   // "Set the lab to 70", in an office with Fahrenheit.
   const isUsual = phrasing.isFahrenheit && kind === "temperature" && said > targetRange(kind).max;
   const isFahrenheit = degrees === undefined ? isUsual : degrees === "F";
-  const value = isFahrenheit ? Math.round(toCelsius(said, "F") * 10) / 10 : said;
+  const value = isFahrenheit ? toCelsius(said, "F") : said;
   if (!possibleTarget(kind, value).ok) {
     const slots = { kind: phrasing.kind(kind), value: phrasing.quantity(value, unitOf(kind)) };
     return [{ text: phrasing.text("setImplausible", slots) }];
