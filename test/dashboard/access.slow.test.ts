@@ -307,6 +307,7 @@ test("an administrator lets her phone switch, which outlasts a reload", { skip }
   await sendPassword(phone, "Nora", words);
   await button(phone, "Let this phone switch").click();
   await phone.getByText("this browser can switch without your password").waitFor();
+  await phone.locator("b", { hasText: "Nora's phone" }).first().waitFor();
   await screenshot(phone, "own-link");
 
   await phone.goto(`${urlOf()}#/`);

@@ -123,7 +123,10 @@ export function Links({ office, warning }: Props) {
 /** A reload signs an administrator out. With a link, her browser can still switch. */
 function OwnLink() {
   const t = useTexts("access");
-  const name = useUser()?.you.name ?? "";
+  const tCommon = useTexts("common");
+  const owner = useUser()?.you.name ?? "";
+  // Under her own name, `watercooler access remove` could not tell the link from her.
+  const name = tCommon("phoneOf", { owner }).slice(0, NAME_LENGTH_MAX).trim();
   const create = () =>
     administer(async (session, client) => {
       const endsMs = await client.endAfter(session, OWN_LINK_DAYS * DAY_MS);
