@@ -58,7 +58,9 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   assert.deepEqual(problems, []);
 });
 
-test("the page stays English if its language can't be loaded", { skip }, async (context) => {
+test("the page stays English if its language can't be loaded, and offers a reload", {
+  skip,
+}, async (context) => {
   const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
   const { page } = await openPage(browser, context, port, { locale: "pt-PT" });
   await page.getByText("6 de 6 Pis online").waitFor();
@@ -67,6 +69,10 @@ test("the page stays English if its language can't be loaded", { skip }, async (
   await page.reload();
 
   await page.getByText("6 of 6 Pis online").waitFor();
+
+  await page.unrouteAll();
+  await page.getByRole("button", { name: "Reload" }).click();
+  await page.getByText("6 de 6 Pis online").waitFor();
 });
 
 test("the files that the first value needs are smaller than 120 kB when compressed", () => {

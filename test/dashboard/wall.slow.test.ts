@@ -5,7 +5,7 @@ import type { Clock } from "#base/time/time";
 import type { HistoryQuery } from "#office/history/charts";
 import { FakeOffice, node, reading } from "../support/api-fake-office.ts";
 import { serveFake, WAIT_MS_MAX } from "../support/api-harness.ts";
-import { underLoad } from "../support/until.ts";
+import { underLoad, until } from "../support/until.ts";
 import { BookedOffice, LONG_NAME } from "./booked-office.ts";
 import { card, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
 import { sixRoomOffice, staticDir } from "./six-rooms.ts";
@@ -171,6 +171,43 @@ test("after two days, the wall page shows current values and lines and uses no m
   console.log(`36 hours of the wall page: ${(growth / 1e6).toFixed(2)} MB more`);
   assert.ok(growth < GROWTH_BYTES_MAX, `${growth} bytes`);
   assert.deepEqual(errors, []);
+});
+
+test("a wall reloads by itself if a file did not come, and after an update", {
+  skip,
+}, async (context) => {
+  const { port } = await serveFake(context, { office: officeOf(1), staticDir });
+  const page = await open();
+  context.after(() => page.close());
+  let files: readonly string[] = [];
+  await page.route("**/files.json", (route) => route.fulfill({ json: files }));
+  await page.route("**/assets/wall-view-*", (route) => route.abort());
+  await page.clock.install();
+  await page.goto(`http://127.0.0.1:${port}/wall`);
+  await page.getByText("This Pi does not answer.").waitFor();
+
+  const reloads = async () => {
+    let isLoaded = false;
+    page.once("load", () => {
+      isLoaded = true;
+    });
+    await until("it reloads", async () => {
+      if (!isLoaded) await page.clock.fastForward(MINUTE_MS).catch(() => {});
+      return isLoaded;
+    });
+    await page.locator(".wall-tile").waitFor();
+  };
+
+  // A short list spares the test the other files.
+  files = await page.evaluate<string[]>(
+    '[...document.scripts].map((one) => one.getAttribute("src").slice(1))',
+  );
+  await page.unroute("**/assets/wall-view-*");
+  await reloads();
+
+  // Another version has other scripts.
+  files = [];
+  await reloads();
 });
 
 /** The parts of a door sign that reach out of their place. */

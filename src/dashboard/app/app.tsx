@@ -22,6 +22,7 @@ import { onShownRooms, shownRooms } from "../rooms/shown-rooms.ts";
 import { useLanguage } from "../texts/load-language.ts";
 import { createLocale, LocaleContext } from "../texts/locale.ts";
 import { Header } from "./header.tsx";
+import { AutomaticReload, ReloadOffer } from "./reloading.tsx";
 
 const WallView = lazy(async () => (await import("../screens/wall-view.tsx")).WallView);
 const DoorSign = lazy(async () => (await import("../screens/door-sign.tsx")).DoorSign);
@@ -73,6 +74,7 @@ export function App() {
           <Screen office={office} connection={connection} />
         </ProblemsContext.Provider>
         <AccessOverlays />
+        <AutomaticReload />
       </LocaleContext.Provider>
     );
   }
@@ -101,6 +103,7 @@ export function App() {
       </ProblemsContext.Provider>
       {Screen === undefined && !isClosed && Boolean(office?.people.size) && <StayRegistered />}
       <AccessOverlays />
+      {isFullScreen ? <AutomaticReload /> : <ReloadOffer />}
       <p class="visually-hidden" aria-live="polite">
         {events.map(({ name, event }) => t(`nodeEvents.${event}`, { name })).join(", ")}
       </p>

@@ -1,5 +1,6 @@
 // The page belongs to the office: its requests go to whichever Pi sends the live data.
 import type { NodeDocument } from "#office/nodes/schemas";
+import { cacheFiles, listPageFiles } from "../browser/page-files.ts";
 import type { LiveSnapshot } from "./live-messages.ts";
 import type { LiveOffice } from "./office.ts";
 
@@ -69,8 +70,7 @@ export function originOf({ api }: NodeDocument): string | undefined {
 export function keepPageFiles(): void {
   const fetchAll = async () => {
     if (hasAllFiles) return;
-    const paths = (await (await fetch("/files.json")).json()) as readonly string[];
-    for (const path of paths) await (await fetch(`/${path}`)).blob();
+    await cacheFiles(await listPageFiles());
     hasAllFiles = true;
   };
   // After a failure, the next connection tries again.

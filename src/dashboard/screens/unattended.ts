@@ -17,9 +17,9 @@ export interface ScreenProps {
   readonly connection: LiveConnection;
 }
 
-/** Keeps the screen on, its clock right, and its page current. */
+/** Keeps the screen on, its clock right, and its address working. */
 export function useUnattended(connection: LiveConnection): void {
-  useNewestPage(connection);
+  useWorkingAddress(connection);
   useInterval(CHECK_MS, wakeUp);
   // A tablet that has slept connects again. It has lost its wake lock, and its clock stood still.
   useEffect(() => void wakeUp(), [connection.state === "live"]);
@@ -35,16 +35,14 @@ async function wakeUp(): Promise<void> {
 }
 
 /**
- * Loads the page again after an update of Watercooler. A page at the address of a Pi that stays
- * away moves to the Pi that sends the data, so that a reload works again. A page with a key
- * stays, because the other Pi's page would not have it.
+ * A page at the address of a Pi that stays away moves to the Pi that sends the data, so that a
+ * reload works again. A page with a key stays, because the other Pi's page would not have it.
  */
-function useNewestPage(connection: LiveConnection): void {
+function useWorkingAddress(connection: LiveConnection): void {
   const via = useRef<string | undefined>(undefined);
   if (connection.state === "live") via.current = connection.via;
   if (connection.state === "lost") via.current = undefined;
   useEffect(() => {
-    let loaded: string | null | undefined;
     let misses = 0;
     const check = async () => {
       const reply = await fetch("/", { method: "HEAD", cache: "no-store" }).catch(() => undefined);
@@ -55,10 +53,6 @@ function useNewestPage(connection: LiveConnection): void {
         for (const [name, value] of Object.entries(loadChoices())) query.set(name, value);
         location.replace(`${via.current}${location.pathname}?${query}`);
       }
-      if (reply?.ok !== true) return;
-      const version = reply.headers.get("etag");
-      if (loaded !== undefined && loaded !== version) location.reload();
-      loaded = version;
     };
     void check();
     const timer = setInterval(() => void check(), CHECK_MS);
