@@ -109,3 +109,8 @@ export function removalsAgain(changes: readonly Change[], signer: string): Chang
   }
   return [...values].map(([key, value]) => ({ key, value }));
 }
+
+/** Whether a key is that of a link or a join code. These end when their signer leaves. */
+export function givesAccess(key: string): boolean {
+  return /^(link|join-code)\//.test(key);
+}

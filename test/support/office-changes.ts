@@ -1,5 +1,6 @@
+import { setByVisitors } from "#api/client/set-by-visitors";
 import type { Values } from "#base/settings/values";
-import { keepingVisitorsData, ruleChange, settingChanges } from "#office/settings/changes";
+import { endingVisitorRights, ruleChange, settingChanges } from "#office/settings/changes";
 import type { SettingsDocument } from "#office/settings/schemas";
 
 /** A rule that follows the target, so that each room with a thermometer offers one. */
@@ -15,5 +16,8 @@ let count = 0;
 export async function officeChanges(patch: object, get: (path: string) => Promise<unknown>) {
   const stored = (await get("/v1/settings/all")) as SettingsDocument;
   const changes = settingChanges(stored, patch as Values, `test-${1_000 + count++}`);
-  return keepingVisitorsData(changes, stored.values, get);
+  const rights = endingVisitorRights(changes, stored.values);
+  if (rights.length === 0) return changes;
+
+  return [...(await setByVisitors({ send: (_, path) => get(path) }, rights)), ...changes];
 }

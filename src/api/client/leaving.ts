@@ -1,11 +1,13 @@
 // The ways to leave, for the page and the command line. All take the steps of `leave`: the values
 // stay, and the access ends. A link that ends by its date needs no step, because its row stays.
 
-import { type Change, isRemoval, linkRevocation, removalsAgain } from "#base/change";
+import { type Change, givesAccess, isRemoval, linkRevocation, removalsAgain } from "#base/change";
 import type { NodeId } from "#base/id";
+import type { Values } from "#base/settings/values";
 import type { Link, Person } from "#feature/writers";
 import type { AccessDocument, LinkDocument, SetDocument } from "#office/access/schemas";
 import { personKey } from "#office/network/shared/person-name";
+import { endingVisitorRights } from "#office/settings/changes";
 import { codeRevocation, dependantsOf } from "#trust/members/changes";
 import type { MemberDocument } from "#trust/members/schemas";
 import {
@@ -26,11 +28,10 @@ import {
   verified,
 } from "./access.ts";
 import type { Key } from "./keys.ts";
+import { setByVisitors } from "./set-by-visitors.ts";
 
 const LINK = "link/";
 const CODE = "join-code/";
-/** The keys of the changes that end when their signer leaves. */
-const GIVES_ACCESS = /^(link|join-code)\//;
 const SECRET = /^(setting|device-password|calendar)\//;
 /** The keys that a link can write. The group is the room. */
 const OF_LINKS =
@@ -84,6 +85,8 @@ interface Departure {
   /** The keys of former passwords. Their people stay, so `end` must sign `grants` again. */
   readonly passwords?: readonly string[];
   readonly links?: readonly EndingLink[];
+  /** The values of visitors. They have no key that could be held back. */
+  readonly ofVisitors?: readonly Change[];
   /** Signs the change that ends the access. */
   end(held: Session, unsigned: Unsigned): Promise<unknown>;
 }
@@ -124,6 +127,44 @@ export async function removeLink(session: Session, link: string): Promise<readon
     end: (held) => change(held, [linkRevocation(link, session.key.id)]),
   });
   return lost;
+}
+
+/**
+ * Stores changes of settings in one request. `before` has the settings in force. If visitors lose a
+ * right, their values stay in the signer's name: `show` gets those first, and throws to cancel.
+ */
+export async function saveSettings(
+  session: Session,
+  changes: readonly Change[],
+  before: Values,
+  show: (values: readonly Change[]) => void,
+): Promise<void> {
+  const rights = endingVisitorRights(changes, before);
+  if (rights.length === 0) return change(session, changes);
+
+  const parts = partsOf(await shownValues(() => setByVisitors(session, rights), show));
+  // The last values go with the settings, so that no visitor can come in between.
+  const last = parts.pop() ?? [];
+  await leave(session, {
+    ofVisitors: parts.flat(),
+    end: (held) => change(held, [...last, ...changes]),
+  });
+}
+
+/** Visitors go on while the person reads, and an old "heat" must not replace their "off". */
+async function shownValues(
+  read: () => Promise<readonly Change[]>,
+  show: (values: readonly Change[]) => void,
+): Promise<readonly Change[]> {
+  const shown = new Set<string>();
+  for (;;) {
+    const values = await read();
+    const unseen = values.filter((one) => !shown.has(JSON.stringify(one)));
+    if (unseen.length === 0) return values;
+
+    show(unseen);
+    for (const one of unseen) shown.add(JSON.stringify(one));
+  }
 }
 
 /** Keeps the values of the links that some changes will delete, such as those of a deleted room. */
@@ -216,7 +257,7 @@ async function changesOfLeaver(session: Session, keys: readonly string[]) {
   const { office } = session;
   const all = (await Promise.all(keys.map((key) => changesBy(session, key)))).flat();
   return all.filter(
-    ({ key, signer }) => signer !== office || (GIVES_ACCESS.test(key) && key !== CODE + office),
+    ({ key, signer }) => signer !== office || (givesAccess(key) && key !== CODE + office),
   );
 }
 
@@ -285,7 +326,8 @@ async function keepRowsOfOwner(recovery: Session, owner: string): Promise<Change
  * Holds the keys back, signs their values with the session's key, and then ends their access. If it
  * throws before that, it can be repeated with a new preview, and all that counted still counts.
  */
-async function leave(session: Session, { leaver, passwords = [], links = [], end }: Departure) {
+async function leave(session: Session, departure: Departure) {
+  const { leaver, passwords = [], links = [], ofVisitors = [], end } = departure;
   const { links: shown = [], members = [], keep = [] } = leaver ?? {};
   const signer = session.key.id;
   const keys = leaver ? await keysOfLeaver(session, leaver.person) : [];
@@ -293,8 +335,8 @@ async function leave(session: Session, { leaver, passwords = [], links = [], end
   const holding = await holdBack(session, ending);
   const hers = await changesOfLeaver(session, keys);
   const ofPasswords = await changesOfLeaver(session, passwords);
-  const grants = ofPasswords.filter(({ key }) => GIVES_ACCESS.test(key));
-  const renewed = ofPasswords.filter(({ key }) => !GIVES_ACCESS.test(key));
+  const grants = ofPasswords.filter(({ key }) => givesAccess(key));
+  const renewed = ofPasswords.filter(({ key }) => !givesAccess(key));
 
   const isKept = (link: MadeLink) =>
     keep.includes(link.key) && shown.some((one) => JSON.stringify(one) === JSON.stringify(link));
@@ -327,7 +369,7 @@ async function leave(session: Session, { leaver, passwords = [], links = [], end
   ];
   // A Pi can hide the value of a link or code, so only kept ones and deletions are signed.
   const stays = ({ key, salt, json }: ChangeInForce) =>
-    !GIVES_ACCESS.test(key) || staying.includes(key) || (salt !== undefined && !json);
+    !givesAccess(key) || staying.includes(key) || (salt !== undefined && !json);
   const settings = hers.filter((one) => stays(one) && !isRemoval(one.key));
   const lostSettings = await signAgain(held, [...settings, ...renewed, ...ofLinks]);
   // In this order, the removals of Pis come first.
@@ -343,6 +385,7 @@ async function leave(session: Session, { leaver, passwords = [], links = [], end
   const lasting = hers.filter((one) => one.signer === session.office);
   lost.push(...(await removeWhileRoom(held, revocationsOf(lasting))));
 
+  for (const part of partsOf(ofVisitors)) await change(held, part);
   await end(held, { lost, grants });
 
   // These have ended with her signature. The revocations keep them from coming back with her key.

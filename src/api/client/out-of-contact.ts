@@ -1,5 +1,5 @@
-// A change that has not reached the remover's Pi ends with its signer's access. No Pi can accept it
-// later, because a removed person could date a new change back. So every way to leave warns first.
+// A change that has not reached the remover's Pi ends with its signer's access (see
+// `office/access/lost-changes.ts`). So every way to leave warns first.
 
 import type { Change } from "#base/change";
 import type { LanguageCode } from "#base/language/languages";
@@ -7,13 +7,8 @@ import { textsIn } from "#base/language/translate";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { Session } from "./access.ts";
 
-/** Whether these changes delete a link, or limit visitors. */
-export function endsAccess(changes: readonly Change[]): boolean {
-  return changes.some(({ key, value }) =>
-    value === undefined
-      ? key.startsWith("link/")
-      : key === "setting/access.visitors" && (value as { readonly value: unknown }).value !== "use",
-  );
+export function deletesLink(changes: readonly Change[]): boolean {
+  return changes.some(({ key, value }) => value === undefined && key.startsWith("link/"));
 }
 
 /** Names the Pis that are out of contact, and says what can be lost. Empty if there are none. */

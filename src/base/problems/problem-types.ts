@@ -176,6 +176,7 @@ export const PROBLEM_TYPES = {
   // It names no Pi, because everybody can read the list and would learn which card to steal.
   "recovery-key-unsaved": { ...OFFICE_CHORE, announceAfterMs: "never" },
   "administrators-change-lost": OFFICE_CHORE,
+  "changes-lost": { ...PI_CHORE, example: { count: 2 } },
   "too-many-pis": { ...PI_CHORE, example: { count: 284 } },
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 

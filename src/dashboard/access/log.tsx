@@ -27,6 +27,7 @@ export function Log({ office }: { readonly office: LiveOffice }) {
           <li key={row.time + row.key}>
             <span>
               {row.sentence}
+              {row.is_lost && <strong> ({t("notApplied")})</strong>}
               <small>
                 {t("through", {
                   time: `${format.date(row.time)}, ${format.clock(row.time)}`,

@@ -105,6 +105,7 @@ function hrefOf(problem: Problem): string {
   const { setupPage } = rulesOf(problem.type);
   if (isOfType(problem, "recovery-key-unsaved")) return "#/access/recovery-key";
   if (isOfType(problem, "administrators-change-lost")) return "#/access";
+  if (isOfType(problem, "changes-lost")) return "#/access/log";
   if (setupPage !== undefined) return setupHref(setupPage);
   if (kind === "pi") return piHref(id);
   if (kind === "device") return deviceHref(id);

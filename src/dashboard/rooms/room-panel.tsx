@@ -2,7 +2,7 @@
 
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import { endsAccess, fetchContactWarning } from "#api/client/out-of-contact";
+import { deletesLink, fetchContactWarning } from "#api/client/out-of-contact";
 import type { Change } from "#base/change";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { calendarChange } from "#office/calendars/changes";
@@ -210,7 +210,7 @@ function DeleteRoom({ room }: { readonly room: string }) {
   const remove = async () => {
     const listed = await withEdits(async (session, client) => {
       const deletion = await client.roomDeletion(session, room);
-      const warning = endsAccess(deletion.changes)
+      const warning = deletesLink(deletion.changes)
         ? await fetchContactWarning(session, settings.language)
         : "";
       return { ...deletion, warning };

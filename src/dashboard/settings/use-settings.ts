@@ -9,18 +9,14 @@ import {
   withValue,
 } from "#base/settings/values";
 import { visibleText } from "#base/text/visible-text";
-import { keepingVisitorsData } from "#office/settings/changes";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { pagesOf } from "#office/settings/shared/setup-pages";
 import { useShared } from "../browser/shared.ts";
 import { useInterval } from "../browser/use-now.ts";
 import {
-  change,
   errorText,
-  failure,
   fetchDocument,
   send,
-  signedFetch,
   type WriteResult,
   withEdits,
 } from "../connection/requests.ts";
@@ -145,18 +141,16 @@ async function savePatch(patch: Values, seen: Values, texts: SettingsTexts): Pro
   if (!all.ok) return all;
   const stored = all.document as SettingsDocument;
   const name = itemName(Date.now(), Math.random());
-  const edits = await withEdits((session, client) =>
-    client.settingEdits(session, { ...stored, seen }, patch, name),
-  );
-  if (!edits.ok) return edits;
+  const show = (values: readonly Change[]) => {
+    const question = [texts.t("confirmKept"), ...values.map(keptLine)].join("\n");
+    if (!confirm(question)) throw new Error(texts.t("notSaved"));
+  };
 
-  const own = edits.document;
-  const changes = await keepingVisitorsData(own, stored.values, fetchJson).catch(() => undefined);
-  if (changes === undefined) return NO_ANSWER;
-
-  const kept = changes.filter((one) => !own.includes(one)).map(keptLine);
-  const isAccepted = kept.length === 0 || confirm([texts.t("confirmKept"), ...kept].join("\n"));
-  return isAccepted ? change(changes) : failure(texts.t("notSaved"));
+  return withEdits(async (session, client) => {
+    const { saveSettings } = await import("#api/client/leaving");
+    const changes = await client.settingEdits(session, { ...stored, seen }, patch, name);
+    await saveSettings(session, changes, stored.values, show);
+  });
 }
 
 /** A visitor's target or phone, such as `target/lab/temperature: 21`. A phone's code is secret. */
@@ -165,8 +159,6 @@ function keptLine({ key, value }: Change): string {
   const shown = key.startsWith("phone/") ? person : target;
   return visibleText(`${key}: ${JSON.stringify(shown ?? undefined) ?? "–"}`);
 }
-
-const NO_ANSWER = { ok: false, status: 0, detail: "" } as const;
 
 /** The patch that takes back this one, and no change of anybody else. */
 function undoOf(patch: Values, before: Values, depth = 0): Values {
@@ -186,10 +178,4 @@ async function fetchSettings(): Promise<Loaded | undefined> {
     fetchDocument<SettingsDocument>(PATH),
   ]);
   return schema && stored ? { schema, stored } : undefined;
-}
-
-async function fetchJson(path: string): Promise<unknown> {
-  const reply = await signedFetch(path);
-  if (!reply.ok) throw new Error(reply.statusText);
-  return reply.json();
 }

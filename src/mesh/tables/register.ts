@@ -56,6 +56,11 @@ export interface Writers<K, V> {
   author(replica: Replica, signer: NodeId, write: Written<K, V>): Author | undefined;
   /** Whether a write needs no signature. Any Pi can make such a write. Missing: all need one. */
   visitor?(replica: Replica, write: Written<K, V>): boolean;
+  /**
+   * Whether a stored write goes on counting, as unsigned, once its writer has no access. Only the
+   * Pi that takes the request checks the right to make it.
+   */
+  outlastsAccess?(write: Written<K, V>): boolean;
 }
 
 export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Table, "takesBack"> {
@@ -209,9 +214,9 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     return this.vouch(context, key, undefined, who);
   }
 
-  /** Deletes this Pi's entry for a key, to free its space. Its write must count no more. */
-  discard({ mesh }: WriteContext, entryKey: string): void {
-    mesh.write(entryKey, undefined, "durable");
+  /** Deletes this Pi's entry for a key, to free its space, unless its write is in force. */
+  discard({ mesh, replica, self }: WriteContext, entryKey: string): void {
+    if (this.winner(replica, entryKey)?.by !== self) mesh.write(entryKey, undefined, "durable");
   }
 
   /** The `order` for a new signed change of a key, and the version that it must be higher than. */
@@ -237,7 +242,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     if (!valid.ok) return valid;
     const stored = this.read({ origin: self, key: change.key, value: encodeSigned(change) });
     const [allowed] = this.allowed(replica, stored === undefined ? [] : [stored]);
-    if (allowed === undefined) return err(notAllowed(change.key));
+    if (allowed?.signed === undefined) return err(notAllowed(change.key));
     const known = this.allowed(replica, this.knownWrites(replica, change.key));
     const [winner] = strongestFirst([...known, allowed]);
     if (isSameSignature(winner, allowed)) return ok(allowed.shown);
@@ -413,15 +418,20 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   /** The writes that readers apply. Every write is judged here, and nowhere else. */
   private allowed(replica: Replica, writes: readonly Parsed<K, V>[]): Allowed<K, V>[] {
     return writes.flatMap((write) => {
-      const { written, signed, by, stamp } = write;
+      const { written, by, stamp } = write;
       if (written === undefined) return [];
-      const author = signed && this.writers.author(replica, signed.signer, written);
+
+      const author = write.signed && this.writers.author(replica, write.signed.signer, written);
+      const outlasts = author === undefined && this.writers.outlastsAccess?.(written);
+      const signed = outlasts ? undefined : write.signed;
       const isAllowed = signed
         ? author !== undefined && !isHeldBack(replica, signed) && isGenuine(replica, signed)
-        : this.writers.visitor?.(replica, written);
+        : outlasts || this.writers.visitor?.(replica, written);
       if (!isAllowed) return [];
+
       const who = author?.name ?? write.who;
-      return { ...write, shown: { ...written, by, author, who, wallMs: stamp.wallMs, signed } };
+      const shown = { ...written, by, author, who, wallMs: stamp.wallMs, signed };
+      return { ...write, signed, shown };
     });
   }
 

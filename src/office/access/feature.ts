@@ -8,6 +8,7 @@
 import type { Feature } from "#feature/feature";
 import { Access } from "./access.ts";
 import { CarrierWatch } from "./carrier-watch.ts";
+import { lostChangeFaults } from "./lost-changes.ts";
 import { accessOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { RevokedKeySweep } from "./stored-shares.ts";
@@ -21,6 +22,7 @@ export const accessFeature: Feature<Access> = {
   create(context) {
     context.run(new CarrierWatch(context), "before the mesh");
     context.run(new RevokedKeySweep(context));
+    context.run({ faults: () => lostChangeFaults(context) });
     return new Access(context);
   },
 };

@@ -26,6 +26,7 @@ import { ownersByMac } from "../network/owners.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { BY_MQTT } from "../people/phones.ts";
 import { isIpAddress } from "../people/shared/visitor-address.ts";
+import { isLost } from "./lost-changes.ts";
 import type { LogDocument } from "./schemas.ts";
 import { LOG_SLOTS, logTable } from "./tables.ts";
 
@@ -207,6 +208,7 @@ function documentOf(row: Checked, before: unknown, replica: Replica): LogDocumen
     time: instant(stamp.wallMs),
     ...(signed ? (holderOf(signed.signer, replica) ?? row.author) : visitorOf(who, replica)),
     is_verified: row.isVerified,
+    ...(isLost(row, replica) && { is_lost: true }),
     pi: by,
     pi_name: nodeName(replica, by),
     key: row.key,

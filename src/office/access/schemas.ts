@@ -69,6 +69,10 @@ export const logSchema = v.object({
     v.boolean(),
     "Somebody signed it who may make this change. False: only the Pi says that it happened.",
   ),
+  is_lost: optionalField(
+    v.boolean(),
+    "It ended with its writer's access, and nobody has set this key since.",
+  ),
   pi: nodeId,
   pi_name: v.string(),
   key: entryKey,

@@ -87,7 +87,7 @@ export function checkReserve(context: NodeContext, changes: readonly SignedChang
   throw new Refused(507, "this Pi stores as much as it may: use another Pi, or ask the owner");
 }
 
-/** Deletes this Pi's rows of former links and administrators. No reader applies those rows. */
+/** Deletes this Pi's rows of former links and administrators that no reader applies. */
 export class RevokedKeySweep implements Service {
   /** The owner's new signatures arrive in any order, so a key has to be gone at two looks. */
   private goneBefore: ReadonlySet<Holder> = new Set();

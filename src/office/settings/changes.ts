@@ -5,7 +5,6 @@ import { isMapping, mappingOf, type Values, valueAt } from "#base/settings/value
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
 import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
-import { isVisitorTarget } from "./shared/visitor-targets.ts";
 
 /** The keys of settings have up to three parts, as in `chat.slack.channel`. */
 const KEY_PARTS_MAX = 3;
@@ -101,32 +100,14 @@ export function visitorRights(settingAt: (key: string) => unknown) {
   return { phones, targets, outputs: hasBroker && settingAt("mqtt.outputs") === "write" };
 }
 
-/**
- * Adds what visitors have set to changes that take their rights away. The administrator signs it
- * too, so their targets and phones stay, and so do their deletions. `values`: the settings before.
- */
-export async function keepingVisitorsData(
-  changes: readonly Change[],
-  values: Values,
-  get: (path: string) => Promise<unknown>,
-): Promise<readonly Change[]> {
+/** The rights of `visitorRights` that these changes take away. `values`: the settings before. */
+export function endingVisitorRights(changes: readonly Change[], values: Values) {
   const old = (key: string) => valueAt(values, key.split("."));
   const before = visitorRights(old);
   const after = visitorRights((key) => {
     const change = changes.find((one) => one.key === `setting/${key}`);
     return change === undefined ? old(key) : mappingOf(change.value).value;
   });
-  const ends = (right: keyof typeof before) => before[right] && !after[right];
-  if (!ends("phones") && !ends("targets")) return changes;
-  // The Pi may be hacked, so nothing is signed that a visitor could not write.
-  const kept = ((await get("/v1/changes/of-visitors")) as Change[]).filter(({ key, value }) => {
-    const [table, , kind = ""] = key.split("/");
-    if (table === "phone") return ends("phones");
-    if (table === "thermostat") {
-      const isMode = typeof value === "string";
-      return ends("targets") && (isMode || isVisitorTarget("temperature", value));
-    }
-    return table === "target" && ends("targets") && isVisitorTarget(kind, mappingOf(value).value);
-  });
-  return [...kept, ...changes];
+
+  return (["phones", "targets"] as const).filter((right) => before[right] && !after[right]);
 }

@@ -11,8 +11,9 @@ import {
   removeAdministrator,
   removeLink,
   replaceKey,
+  saveSettings,
 } from "#api/client/leaving";
-import { endsAccess, fetchContactWarning } from "#api/client/out-of-contact";
+import { deletesLink, fetchContactWarning } from "#api/client/out-of-contact";
 import { linkRevocation } from "#base/change";
 import { Refused } from "#feature/operation";
 import { administrator, linkTable, listedAdministrators } from "#feature/writers";
@@ -20,10 +21,12 @@ import { SHARES } from "#mesh/protocol/replica/origin-limits";
 import { encodeSigned } from "#mesh/tables/register-write";
 import { signHere } from "#office/access/changes";
 import { HOLD_MS } from "#office/access/holds";
+import { REPORTED_MS } from "#office/access/lost-changes";
 import type { LogDocument } from "#office/access/schemas";
 import { SWEEP_MS } from "#office/access/stored-shares";
 import { phoneTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { settingsTable } from "#office/settings/tables";
 import { modeChange } from "#office/thermostats/changes";
 import { officeKey } from "#trust/keys/office-key";
@@ -31,7 +34,6 @@ import { endingChange, newJoinCode } from "#trust/members/changes";
 import { endingWith, keeps, STAYING_MAX } from "#trust/members/ending";
 import { joinCodeTable, removedPis, revokedCodes } from "#trust/members/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { officeChanges } from "../../support/office-changes.ts";
 
 const recovery = newKey();
 const olivia = newKey();
@@ -191,11 +193,7 @@ const WAYS: Readonly<Record<string, Way>> = {
   "visitors lose their rights": {
     maker: dora,
     ends: ["visitors"],
-    async leave({ hall }) {
-      const session = sessionOf(cleo, hall);
-      const patch = { access: { visitors: "view" } };
-      await change(session, await officeChanges(patch, (path) => session.send("GET", path)));
-    },
+    leave: ({ hall }) => saveSettings(sessionOf(cleo, hall), [visitors("view")], {}, () => {}),
   },
 };
 
@@ -244,6 +242,7 @@ for (const [title, { maker, ends, leave }] of Object.entries(WAYS)) {
       const log = await pi.call<LogDocument[]>("GET /v1/log", undefined, { key: cleo.id });
       const authors = [SECRET, TARGET].map((key) => log.findLast((row) => row.key === key)?.who);
       assert.deepEqual(authors, [maker === dora ? "Dora" : "Olivia", "Staff"]);
+      assert.deepEqual(await lostKeys(pi), []);
 
       const { replica } = pi.context;
       const access = {
@@ -260,6 +259,11 @@ for (const [title, { maker, ends, leave }] of Object.entries(WAYS)) {
     await office.run(SPREAD_MS);
     assert.equal(lab.device("heater").state, "on", "only the mode has kept it off");
   });
+}
+
+async function lostKeys(pi: MemoryPi): Promise<string[]> {
+  const log = await pi.call<LogDocument[]>("GET /v1/log", undefined, { key: cleo.id });
+  return log.flatMap(({ key, is_lost }) => (is_lost ? key : [])).sort();
 }
 
 /** Registers Rui's phone with a link. */
@@ -481,32 +485,84 @@ for (const { name, maker, reset, leave } of RESETS) {
   }
 }
 
-test("a Pi that is cut off is named, because her changes through it end with her", async (context) => {
+test("a Pi that is cut off is named, her off stays, and her other changes are reported", async (context) => {
   const { office, lab, hall, agreed } = await setUp(context);
   const session = sessionOf(olivia, lab);
-  await change(session, [target(23)]);
+  const off = modeChange("lab", "off");
+  const heater = { key: "device/heater", value: { ...HEATER, pi: hall.context.self, room: "lab" } };
+  await change(session, [visitors("none"), heater, target(23), modeChange("lab", "heat")]);
+  await change(sessionOf(dora, hall), [linkRevocation(newKey().id, dora.id)]);
   await office.run(SPREAD_MS);
   assert.equal(await fetchContactWarning(session, "en"), "");
 
   const heal = office.cut([lab], [hall]);
-  await change(sessionOf(dora, hall), [target(16)]);
+  const revocation = linkRevocation(newKey().id, dora.id);
+  await change(sessionOf(dora, hall), [target(16), off, revocation]);
   await office.run(60_000);
-  assert.match(await fetchContactWarning(session, "en"), /out of contact: hall-pi\. .*heater/);
+  assert.match(await fetchContactWarning(session, "en"), /out of contact: hall-pi\. .*not applied/);
   assert.match(await fetchContactWarning(session, "pt"), /sem contacto: hall-pi\./);
 
   await removeAdministrator(session, await previewLeaving(session, dora.id));
   heal();
-  await office.run(120_000);
+  await office.run(5 * SWEEP_MS);
+  hall.kill();
+  await hall.start();
+  lab.measure(15);
+  await office.run(15_000);
   assert.equal(await fetchContactWarning(session, "en"), "");
-  assert.deepEqual(agreed(TARGET), target(23).value);
+  assert.deepEqual([agreed(TARGET), agreed(off.key)], [target(23).value, "off"]);
+  assert.equal(hall.device("heater").state, "off");
+
+  const reported = () => hall.context.faults().find(({ type }) => type === "changes-lost")?.figures;
+  assert.deepEqual([await lostKeys(lab), reported()], [[revocation.key, TARGET], { count: 2 }]);
+  const smuggled = { ...sessionOf(cleo, hall), key: dora };
+  await assert.rejects(change(smuggled, [off]), { status: 403 });
+
+  await change(session, [target(20), modeChange("lab", "heat")]);
+  await office.run(SPREAD_MS);
+  assert.deepEqual([hall.device("heater").state, reported()], ["on", { count: 1 }]);
+  hall.host.parts.clock.step(REPORTED_MS);
+  assert.equal(reported(), undefined);
 });
 
-test("deleting a link and limiting visitors need that warning too", () => {
-  const changes = [{ key: "link/rui" }, visitors("view"), visitors("use"), { key: VISITORS }];
+test("deleting a link needs that warning too", () => {
+  const changes = [{ key: "link/rui" }, { key: "link/rui", value: link("Rui") }, { key: VISITORS }];
   assert.deepEqual(
-    changes.map((one) => endsAccess([one])),
-    [true, true, false, false],
+    changes.map((one) => deletesLink([one])),
+    [true, false, false],
   );
+});
+
+test("a visitor's off stays, although it comes while the administrator reads the list", async (context) => {
+  const { office, lab, agreed } = await setUp(context);
+  const set = (mode: "heat" | "off") =>
+    thermostatTable.setAsVisitor(lab.context, { room: "lab", field: "mode" }, mode);
+  const shown: unknown[] = [];
+  set("heat");
+
+  await saveSettings(sessionOf(cleo, lab), [visitors("view")], {}, (values) => {
+    shown.push(...values.map(({ value }) => value));
+    set("off");
+  });
+  await office.run(SPREAD_MS);
+  assert.deepEqual([shown, agreed("thermostat/lab/mode")], [["heat", "off"], "off"]);
+  assert.equal(set("off").ok, false);
+});
+
+test("an office closes with more phones than one request can hold", async (context) => {
+  const { lab } = await setUp(context);
+  for (let at = 16; at < 256; at++) {
+    const mac = `02:00:00:00:00:${at.toString(16)}`;
+    assert.ok(phoneTable.setAsVisitor(lab.context, mac, { person: `Person ${at}` }).ok);
+  }
+  const session = sessionOf(cleo, lab);
+  const send: Session["send"] = (method, path, body) => {
+    assert.ok(JSON.stringify(body ?? "").length < 64 * 1024);
+    return session.send(method, path, body);
+  };
+
+  await saveSettings({ ...session, send }, [visitors("none")], {}, () => {});
+  assert.equal(phoneTable.rows(lab.context.replica).length, 240);
 });
 
 test("what her links set stays when the Pis free the rows of former keys", async (context) => {

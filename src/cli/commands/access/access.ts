@@ -176,9 +176,10 @@ async function show(cli: Cli, text: string): Promise<void> {
 async function log(cli: Cli): Promise<void> {
   const rows = await cli.api.get("/v1/log", v.array(logSchema));
   const told = await withSentences(cli, rows);
-  const lines = told.reverse().map(({ time, sentence, pi_name, is_verified }) => {
+  const lines = told.reverse().map(({ time, sentence, pi_name, is_verified, is_lost }) => {
+    const lost = is_lost ? "; not applied" : "";
     const doubt = is_verified ? "" : "; not verified: only this Pi says so";
-    return `${localTime(time)}  ${sentence} (through ${pi_name}${doubt})\n`;
+    return `${localTime(time)}  ${sentence} (through ${pi_name}${lost}${doubt})\n`;
   });
   cli.report(rows, lines.join("") || "Nobody has changed anything yet.\n");
 }

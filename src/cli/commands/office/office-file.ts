@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { deviceToEdit, settingEdits } from "#api/client/edits";
-import { endsAccess } from "#api/client/out-of-contact";
+import { saveSettings } from "#api/client/leaving";
 import type { Change } from "#base/change";
 import { EXIT, ExitError } from "#base/exit";
 import { parseNodeId } from "#base/id";
@@ -41,7 +41,7 @@ import {
 } from "#office/devices/changes";
 import type { DeviceSettings } from "#office/devices/schemas";
 import { sensorChoice } from "#office/rooms/changes";
-import { keepingVisitorsData } from "#office/settings/changes";
+import { endingVisitorRights } from "#office/settings/changes";
 import { type SettingsDocument, settingsSchema } from "#office/settings/schemas";
 import { modeChange } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
@@ -203,16 +203,16 @@ const isBuiltOn = ({ builtOn }: Change) => builtOn !== undefined;
 /** Stores changes of settings in one request, because they can depend on each other. */
 export async function changeSettings(cli: Cli, changes: readonly Change[], now: SettingsDocument) {
   if (changes.length === 0) return;
-  if (endsAccess(changes)) await confirmOutOfContact(cli);
+  if (endingVisitorRights(changes, now.values).length > 0) await confirmOutOfContact(cli);
 
-  const all = await keepingVisitorsData(changes, now.values, (path) => cli.api.raw(path));
-  const ofVisitors = all.filter((one) => !changes.includes(one));
   const secrets = changes.flatMap(({ key, value }) => {
     const { host } = mappingOf(value);
     return host === undefined ? [] : { key, value: { value: "(set)", host } };
   });
-  showChanges(cli, [...ofVisitors, ...secrets, ...changes.filter(isBuiltOn)]);
-  await cli.api.change(all);
+  showChanges(cli, [...secrets, ...changes.filter(isBuiltOn)]);
+  await saveSettings(await cli.api.session(), changes, now.values, (values) =>
+    showChanges(cli, values),
+  );
 }
 
 /** The part of a mapping whose keys another one has too. */

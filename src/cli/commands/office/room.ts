@@ -1,5 +1,5 @@
 import { roomAddition, roomDeletion, roomEdit } from "#api/client/edits";
-import { endsAccess } from "#api/client/out-of-contact";
+import { deletesLink } from "#api/client/out-of-contact";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { calendarChange } from "#office/calendars/changes";
@@ -31,7 +31,7 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
       throw new ExitError(EXIT.usage, "use --delete without other changes");
     }
     const { room: deleted, changes } = await roomDeletion(await cli.api.session(), text);
-    if (endsAccess(changes)) await confirmOutOfContact(cli);
+    if (deletesLink(changes)) await confirmOutOfContact(cli);
     await showAndSign(cli, changes);
     return cli.report({ room: deleted }, `Deleted the room "${text}". Its history stays.\n`);
   }

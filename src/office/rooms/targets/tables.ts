@@ -39,6 +39,8 @@ export const thermostatTable = register<FieldKey, ThermostatMode | number | Writ
     visitor: (replica, { value }) =>
       (typeof value === "string" || isVisitorTarget("temperature", value)) &&
       visitorsMay(replica).targets,
+    // Nobody could sign it again if its Pi was cut off, and the earlier mode would start a heater.
+    outlastsAccess: ({ value }) => value === "off",
   },
   log: "with value",
   example: { key: { room: "lab", field: "mode" }, value: "heat" },
