@@ -3,15 +3,30 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import fc from "fast-check";
-import { AccessError, addAdministrator, change, makeLink, type Session } from "#api/client/access";
+import {
+  AccessError,
+  addAdministrator,
+  change,
+  changesBy,
+  makeLink,
+  type Session,
+} from "#api/client/access";
 import { sendChanges } from "#api/client/changes";
 import type { Key } from "#api/client/keys";
-import { nameOwner, previewLeaving, removeAdministrator, removeLink } from "#api/client/leaving";
+import {
+  nameOwner,
+  previewLeaving,
+  removeAdministrator,
+  removeLink,
+  replaceKey,
+  saveSettings,
+} from "#api/client/leaving";
 import { AHEAD_MS_MAX, type SignedChange } from "#base/change";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { tables } from "#daemon/features";
 import { Refused } from "#feature/operation";
-import { administrator } from "#feature/writers";
+import { administrator, ownerTable } from "#feature/writers";
+import { ONLY } from "#mesh/tables/keys";
 import { encodeSigned } from "#mesh/tables/register-write";
 import { signHere } from "#office/access/changes";
 import { phoneTable } from "#office/network/tables";
@@ -38,6 +53,7 @@ import {
   SETTINGS,
   type Step,
   type Trouble,
+  type Visit,
 } from "./steps.ts";
 
 const NAMES = ["Olivia", "Bea", "Carl"];
@@ -120,7 +136,8 @@ class History {
   }
 
   async play(step: Step): Promise<void> {
-    if (step.type === "dismiss") await this.dismiss(step);
+    if ("meanwhile" in step) await this.dismiss(step);
+    else if ("host" in step) await this.visit(step).catch(ignoreRefusal);
     else if (step.type === "appoint") await this.appoint(step.person);
     else if ("by" in step) await this.act(step).catch(ignoreRefusal);
     else await this.disturb(step);
@@ -325,14 +342,45 @@ class History {
     }
   }
 
-  private async dismiss({ person, keepsLink, writesVia, meanwhile }: Dismissal): Promise<void> {
+  private async visit({ type, host }: Visit): Promise<void> {
+    const { promises, home } = this;
+    const session = this.sessionAt(home, host);
+    const mac = `02:00:00:00:01:${(16 + promises.phones.length).toString(16)}`;
+    const person = `Guest ${promises.phones.length}`;
+
+    if (type === "link expires") {
+      const link = await makeLink(session, { ...LINK, endsMs: Date.now() + SECOND_MS });
+      for (const one of signHere(home.context, link, [phoneChange(mac, person)])) {
+        assert.ok(phoneTable.carry(home.context, one).ok);
+      }
+      promises.expired.push(linkSubject(`the link of ${person}`, link.id));
+    } else {
+      const visitors = (value: string) => [{ key: "setting/access.visitors", value: { value } }];
+      const register = () => phoneTable.setAsVisitor(home.context, mac, { person }).ok;
+      await change(session, visitors("use"));
+      assert.ok(register());
+      await saveSettings(session, visitors("view"), {}, () => {}).catch((error) =>
+        assert.fail(`${error}`),
+      );
+      assert.ok(!register());
+    }
+    promises.phones.push(mac);
+  }
+
+  private async dismiss({
+    type,
+    person,
+    keepsLink,
+    writesVia,
+    meanwhile,
+  }: Dismissal): Promise<void> {
     const { promises, home } = this;
     const { id } = among(this.people, person);
     if (promises.dismissed.has(id)) return;
 
     const events = [...meanwhile];
-    const heir = person === 0 ? keyOf(this.office.randomBytes(32)) : undefined;
-    const direct = heir ? home.sessionOf(ROOT) : this.sessionAt(home, 0);
+    const heir = keyOf(this.office.randomBytes(32));
+    const direct = person === 0 ? home.sessionOf(ROOT) : this.sessionAt(home, 0);
     let moment: Moment | undefined;
     const send: Session["send"] = async (method, path, body) => {
       const event = events.shift();
@@ -351,12 +399,19 @@ class History {
     const remove = async () => {
       moment = undefined;
       const session = { ...direct, send };
+      if (type === "new password") {
+        const name = ownerTable.get(home.replica, ONLY)?.name ?? "";
+        return person === 0
+          ? nameOwner(session, home.sessionOf(heir), name)
+          : replaceKey(session, id, heir);
+      }
+
       const preview = await previewLeaving(session, id);
       const keep = keepsLink ? preview.links.slice(0, 1).map(({ key }) => key) : [];
       for (const link of this.links.filter((one) => keep.includes(one.id))) {
         promises.noteGrant(link, session.key.id);
       }
-      if (heir === undefined) return removeAdministrator(session, preview, keep);
+      if (person !== 0) return removeAdministrator(session, preview, keep);
       return nameOwner(session, home.sessionOf(heir), heir.id.slice(-12), { ...preview, keep });
     };
     // Only a restart of her own Pi may make the owner start again.
@@ -367,12 +422,16 @@ class History {
       if (!promises.dismissed.has(id)) await remove();
     });
     assert.ok(promises.dismissed.has(id));
-    if (heir) this.people[0] = heir;
+    if (person === 0 || type === "new password") this.people[person] = heir;
+    if (type === "new password") {
+      const hers = await changesBy(home.sessionOf(heir), heir.id);
+      promises.noteNewKey(id, heir.id, (one) => hers.some(({ key }) => key.endsWith(one.id)));
+    }
     promises.checkSettings();
   }
 
   private async appoint(person: number): Promise<void> {
-    const { id } = among(PEOPLE, person);
+    const { id } = among(this.people, person);
     if (!this.promises.dismissed.has(id)) return;
 
     await addAdministrator(this.sessionAt(this.home, 0), { name: among(NAMES, person), key: id });

@@ -21,10 +21,15 @@ import type { LinkEvent } from "#mesh/links/port";
 import type { Message } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { accessFeature } from "#office/access/feature";
+import { calendarsFeature } from "#office/calendars/feature";
+import { devicesFeature } from "#office/devices/feature";
 import { networkFeature } from "#office/network/feature";
 import { nodesFeature } from "#office/nodes/feature";
 import { peopleFeature } from "#office/people/feature";
+import { roomsFeature } from "#office/rooms/feature";
+import { sensorsFeature } from "#office/sensors/feature";
 import { settingsFeature } from "#office/settings/feature";
+import { thermostatsFeature } from "#office/thermostats/feature";
 import { identityOfSeed } from "#trust/keys/identity";
 import { issueCredential, signPermit } from "#trust/members/credential";
 import { membersFeature } from "#trust/members/feature";
@@ -42,8 +47,13 @@ import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
 const FEATURES = [
   nodesFeature,
   settingsFeature,
+  devicesFeature,
   networkFeature,
+  sensorsFeature,
   peopleFeature,
+  roomsFeature,
+  calendarsFeature,
+  thermostatsFeature,
   accessFeature,
   membersFeature,
 ];

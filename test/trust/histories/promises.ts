@@ -5,6 +5,7 @@ import type { Key } from "#api/client/keys";
 import type { NodeId } from "#base/id";
 import { tables } from "#daemon/features";
 import { administrator } from "#feature/writers";
+import { phoneTable } from "#office/network/tables";
 import { settingsTable } from "#office/settings/tables";
 import { signPermit } from "#trust/members/credential";
 import { type HistoryPi, keyOf } from "./office.ts";
@@ -79,6 +80,9 @@ export class Promises {
   /** The keys of the people who are removed now. */
   readonly dismissed = new Set<NodeId>();
   readonly removals: Removal[] = [];
+  readonly expired: Subject[] = [];
+  /** The MAC addresses that were registered with a right that has ended since. */
+  readonly phones: string[] = [];
   /** The people who signed each link and code. The owner signs a link that she keeps. */
   private readonly granters = new Map<Subject, Set<NodeId>>();
   private readonly writes = new Map<string, Write>();
@@ -93,6 +97,13 @@ export class Promises {
 
   noteGrant(subject: Subject, signer: NodeId): void {
     this.granters.set(subject, (this.granters.get(subject) ?? new Set()).add(signer));
+  }
+
+  /** A person's new key takes over the links and codes that `isHers` accepts. */
+  noteNewKey(old: NodeId, next: NodeId, isHers: (subject: Subject) => boolean): void {
+    for (const [subject, signers] of this.granters) {
+      if (signers.has(old) && isHers(subject)) signers.add(next);
+    }
   }
 
   noteWrite(salt: string, write: Write): void {
@@ -148,6 +159,7 @@ export class Promises {
     const hasArrived = ({ signer, carrier }: Removal) =>
       remains(signer) && carrier !== undefined && pis.includes(carrier);
     const ended = new Set([
+      ...this.expired,
       ...this.removals
         .filter((one) => this.counted.has(one) || hasArrived(one))
         .flatMap(({ subjects }) => subjects),
@@ -156,6 +168,9 @@ export class Promises {
     for (const pi of pis) {
       for (const person of this.dismissed) {
         assert.ok(!administrator(pi.replica, person), `${pi.name} obeys a removed person`);
+      }
+      for (const mac of this.phones) {
+        assert.ok(phoneTable.get(pi.replica, mac), `${pi.name} has lost the phone ${mac}`);
       }
       for (const { name, hasAccess } of ended) {
         assert.ok(!hasAccess(pi), `${name} has access at ${pi.name}`);

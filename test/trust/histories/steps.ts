@@ -56,7 +56,8 @@ const trouble = fc.record({
 export type Trouble = typeof trouble extends fc.Arbitrary<infer T> ? T : never;
 
 const dismissal = fc.record({
-  type: type("dismiss"),
+  /** A new password ends a key as a dismissal does, but her links and codes go on. */
+  type: type("dismiss", "dismiss", "new password"),
   /** The recovery key replaces the owner with a new person. */
   person: fc.constantFrom(1, 1, 2, 0),
   keepsLink: fc.boolean(),
@@ -73,10 +74,15 @@ export type Dismissal = typeof dismissal extends fc.Arbitrary<infer T> ? T : nev
 
 const appointment = fc.record({ type: type("appoint"), person: fc.constantFrom(1, 2), pauseMs });
 
+/** Somebody registers a phone through the owner's Pi, and then loses the right to do so. */
+const visit = fc.record({ type: type("link expires", "limit visitors"), host: by, pauseMs });
+export type Visit = typeof visit extends fc.Arbitrary<infer T> ? T : never;
+
 const step = fc.oneof(
   weighted(24, deed),
   weighted(10, trouble),
-  weighted(5, dismissal),
+  weighted(6, dismissal),
+  weighted(3, visit),
   weighted(1, appointment),
 );
 export type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
