@@ -119,4 +119,7 @@ test("the dates of a problem follow its reader, and stay ISO for the API", () =>
   assert.match(clock, /says an impossible time, the others Jan 4, 2027 2:05 PM UTC:/);
   assert.match(problemSentence(expired, "en", reader), /on Jan 4, 2027:/);
   assert.match(problemSentence(expired, "en"), /on 2027-01-04:/);
+
+  const impossible = { ...expired, figures: { day: "2027-99-99" } };
+  assert.match(problemSentence(impossible, "en", reader), /on 2027-99-99:/);
 });

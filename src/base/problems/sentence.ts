@@ -52,9 +52,9 @@ export function problemSentence(
 
 function dateText(figure: string, formats: Formats): string {
   const [, day, time] = DATE.exec(figure) ?? [];
-  if (day === undefined) return figure;
-
   const at = new Date(`${day}T${time ?? "00:00"}Z`);
+  if (day === undefined || Number.isNaN(at.getTime())) return figure;
+
   const date = formats.date(at, "dayAndYear");
   return time === undefined ? date : `${date} ${formats.time(at)} UTC`;
 }
