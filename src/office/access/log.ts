@@ -45,6 +45,11 @@ export function logsValue(table: AnyRegister, key: string): boolean {
 
 /** Logs the writes of keys that this Pi has just stored. A full disk only costs their rows. */
 export function logWrites(context: NodeContext, keys: readonly string[]): void {
+  // The rows are saved at once, because one can be the only trace of a lost change.
+  if (keys.length > 0) context.mesh.writeTogether(() => writeRows(context, keys));
+}
+
+function writeRows(context: NodeContext, keys: readonly string[]): void {
   const { mesh, replica, self } = context;
   for (const key of keys.slice(-LOG_SLOTS)) {
     const table = mesh.tables.registerOf(key);

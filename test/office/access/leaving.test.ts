@@ -498,6 +498,8 @@ test("a Pi that is cut off is named, her off stays, and her other changes are re
   const heal = office.cut([lab], [hall]);
   const revocation = linkRevocation(newKey().id, dora.id);
   await change(sessionOf(dora, hall), [target(16), off, revocation]);
+  hall.kill();
+  await hall.start();
   await office.run(60_000);
   assert.match(await fetchContactWarning(session, "en"), /out of contact: hall-pi\. .*not applied/);
   assert.match(await fetchContactWarning(session, "pt"), /sem contacto: hall-pi\./);
