@@ -501,7 +501,7 @@ test("a Pi that is cut off is named, her off stays, and her other changes are re
   hall.kill();
   await hall.start();
   await office.run(60_000);
-  assert.match(await fetchContactWarning(session, "en"), /out of contact: hall-pi\. .*not applied/);
+  assert.match(await fetchContactWarning(session, "en"), /out of contact: hall-pi\. .*heater/);
   assert.match(await fetchContactWarning(session, "pt"), /sem contacto: hall-pi\./);
 
   await removeAdministrator(session, await previewLeaving(session, dora.id));
