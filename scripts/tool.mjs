@@ -28,7 +28,6 @@ const TOOLS = {
   chaos: ["gives random faults to an office of real nodes", `${BUILT}/system/chaos/chaos.js`],
   "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],
   fuzz: ["sends random input to every parser", `${BUILT}/system/fuzz/fuzz.js`],
-  maelstrom: ["runs the workloads of Maelstrom", `${BUILT}/simulator/maelstrom/maelstrom-table.js`],
   "measure-growth": [
     "checks that memory and files stop growing",
     `${BUILT}/system/chaos/growth.js`,

@@ -7,7 +7,7 @@ const AT_ONCE = Number(process.env.TESTS_AT_ONCE ?? Math.min(availableParallelis
 const TIMED = /^(mesh|dashboard)\/mesh\.slow/;
 /** These only compute, on virtual time. They get the processor time that the others leave. */
 const SIMULATED =
-  /^simulator\/(?!maelstrom\/maelstrom\.).*\.slow|^office\/thermostats\/winter\/.*\.slow/;
+  /^simulator\/.*\.slow|^office\/thermostats\/winter\/.*\.slow/;
 const SIMULATED_NICENESS = 10;
 /** A browser needs a whole core, so only one runs at a time. */
 const BROWSER = /^dashboard\/.*\.slow/;

@@ -7,15 +7,15 @@ import { AntiEntropy } from "#mesh/protocol/overlay/anti-entropy";
 import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
 import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
 import { Replica } from "#mesh/protocol/replica/replica";
-import { sha256 } from "../../simulator/maelstrom/node/names.ts";
+import { simHash } from "../../simulator/trust.ts";
 
-const SELF = nodeIdOfKey(sha256(utf8("self")));
-const PEER = nodeIdOfKey(sha256(utf8("peer")));
+const SELF = nodeIdOfKey(simHash(utf8("self")));
+const PEER = nodeIdOfKey(simHash(utf8("peer")));
 const STEP_MS = 10;
 
 /** The times of all DIGEST messages. `hasChanges` says when an exchange changed something. */
 function digestsMs(spanMs: number, hasChanges: (nowMs: number) => boolean): readonly number[] {
-  const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
+  const replica = new Replica({ hash: simHash, verify: () => true, admit: () => true });
   const quiet = { ...DEFAULT_PARAMETERS, syncMs: 10_000 };
   const antiEntropy = new AntiEntropy(SELF, replica, quiet, new SeededRandom(1));
   const sentMs: number[] = [];
@@ -48,12 +48,12 @@ test("the pause is short again after a quiet period", () => {
 });
 
 test("a node asks its peers one after another, and none can jump the queue", () => {
-  const replica = new Replica({ hash: sha256, verify: () => true, admit: () => true });
+  const replica = new Replica({ hash: simHash, verify: () => true, admit: () => true });
   const antiEntropy = new AntiEntropy(SELF, replica, DEFAULT_PARAMETERS, new SeededRandom(1));
-  const idOf = (name: string) => nodeIdOfKey(sha256(utf8(name)));
+  const idOf = (name: string) => nodeIdOfKey(simHash(utf8(name)));
   const lost = idOf("lost");
   const patient = idOf("patient");
-  const digest = sha256(utf8("another state"));
+  const digest = simHash(utf8("another state"));
   const asked = (effects: readonly OverlayEffect[]) =>
     effects.flatMap((effect) => (effect.type === "send" ? effect.to : []));
   const first = [PEER, lost, patient].flatMap((peer) => antiEntropy.onDigest(peer, digest, 0));

@@ -7,9 +7,9 @@ import type { OverlayEffect } from "#mesh/protocol/overlay/effects";
 import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
 import { Plumtree } from "#mesh/protocol/overlay/plumtree";
 import type { Dot, Entry } from "#mesh/protocol/replica/entry";
-import { sha256 } from "../../simulator/maelstrom/node/names.ts";
+import { simHash } from "../../simulator/trust.ts";
 
-const idOf = (name: string): NodeId => nodeIdOfKey(sha256(utf8(name)));
+const idOf = (name: string): NodeId => nodeIdOfKey(simHash(utf8(name)));
 const ONE = idOf("one");
 const OTHER = idOf("other");
 const ENTRY: Entry = {
