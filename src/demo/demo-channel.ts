@@ -29,8 +29,7 @@ export interface NumberedRequest {
 
 /** The demo tells a node which other nodes it must not reach, or answers one of its requests. */
 export type DemoMessage =
-  | { readonly away: readonly NodeId[] }
-  | { readonly number: number; readonly answer: DemoAnswer };
+  { readonly away: readonly NodeId[] } | { readonly number: number; readonly answer: DemoAnswer };
 
 /** Connects a node to the demo that started it. */
 export class DemoChannel {

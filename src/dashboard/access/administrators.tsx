@@ -14,8 +14,7 @@ type Person = User["administrators"][number];
 
 /** The open form. "password" without a person adds an administrator. */
 type Task =
-  | { readonly to: "remove"; person: Person }
-  | { readonly to: "password"; person?: Person };
+  { readonly to: "remove"; person: Person } | { readonly to: "password"; person?: Person };
 
 interface Props {
   readonly user: User;

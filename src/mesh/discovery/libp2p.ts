@@ -65,7 +65,7 @@ export class Libp2pMdns implements Discovery {
     // Each mesh has its own service, so nodes of other meshes are not found.
     const serviceTag = `_watercooler-${meshTag}._udp.local`;
     const createService = mdns({ interval: INTERVAL_MS, serviceTag });
-    // The only method of the address manager that the library calls (12.0.32).
+    // The only method of the address manager that the library calls (12.0.34).
     const addressManager = { getAddresses } as unknown as Parameters<
       typeof createService
     >[0]["addressManager"];

@@ -5,8 +5,7 @@ import type { ThermostatJob } from "../thermostats/turn.ts";
 
 /** The rooms in a question. `office`: no room was named, so all are meant. */
 export type Where =
-  | { readonly scope: "office" }
-  | { readonly scope: "rooms"; readonly rooms: readonly string[] };
+  { readonly scope: "office" } | { readonly scope: "rooms"; readonly rooms: readonly string[] };
 
 export type Side = "above" | "below";
 
