@@ -7,6 +7,7 @@ import { cpus, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { WITH_TSX } from "../test/support/repository.ts";
 import { goalsAcrossSections, type Message, markdown, type Results } from "./report.ts";
 import { type Options, SECTIONS } from "./sections.ts";
 
@@ -44,7 +45,7 @@ const LAN = [
   "ip route add default dev lan",
 ].join(" && ");
 const UNSHARE = [process.getuid?.() === 0 ? "-n" : "-rn", "sh", "-c", `${LAN} && exec "$@"`, "sh"];
-const RUN_SECTION = fileURLToPath(new URL("run-section.js", import.meta.url));
+const RUN_SECTION = fileURLToPath(new URL("run-section.ts", import.meta.url));
 
 function refuse(problem: string): never {
   console.error(`${problem}\nRun "npm run bench -- --help" for the sections and options.`);
@@ -128,7 +129,7 @@ if (!canIsolate) progress("bench", "no network namespace, so others' traffic is 
 /** Returns whether the step succeeded. */
 async function run(name: string, step: "install" | "measure"): Promise<boolean> {
   const isIsolated = canIsolate && step === "measure";
-  const program = [process.execPath, RUN_SECTION, name, step, JSON.stringify(options)];
+  const program = [process.execPath, WITH_TSX, RUN_SECTION, name, step, JSON.stringify(options)];
   const [command = "", ...args] = isIsolated ? ["unshare", ...UNSHARE, ...program] : program;
   const child = spawn(command, args, {
     env: { ...env, BENCH_ADDRESS: isIsolated ? ADDRESS : "127.0.0.1" },

@@ -2,13 +2,12 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { PROGRAM } from "#test/support/cli-harness";
 import { NodeProcess } from "#test/support/node-process";
 import type { RealOffice } from "#test/support/real-office";
+import { ROOT } from "../test/support/repository.ts";
 import { until } from "./measuring.ts";
 
-export const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 export const MINT = join(ROOT, "dist/app/mint-certificate.js");
 
 const unit = readFileSync(join(ROOT, "systemd/watercooler.service"), "utf8");

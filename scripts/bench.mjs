@@ -1,4 +1,5 @@
-// "npm run bench": bundles the programs that contain a node, as the daemon is, then measures.
+// "npm run bench": bundles the measured programs in the same way as the daemon, so that tsx adds
+// nothing to their time or memory, and then runs the benchmark.
 import { spawnSync } from "node:child_process";
 import { build } from "esbuild";
 import { bundleOptions } from "./bundle/options.mjs";
@@ -13,8 +14,11 @@ if (!process.argv.includes("--help")) {
 
 await build({
   ...bundleOptions,
-  entryPoints: ["bench/mesh/ours.ts", "bench/office/origins.ts"],
+  entryPoints: [
+    ...["ours", "tree", "mosquitto", "payload", "serve"].map((name) => `bench/mesh/${name}.ts`),
+    "bench/office/origins.ts",
+  ],
   entryNames: "[name]",
-  outdir: "dist/bench/app",
+  outdir: "dist/bench",
 });
-await import("../dist/build/bench/main.js");
+await import("../bench/main.ts");

@@ -1,18 +1,11 @@
-// Builds everything into dist: tests, daemon, dashboard and the schema of watercooler.yaml.
-//   --without-tests  only what the Debian package needs, in little memory: for a Pi
+// Builds the program into dist: the daemon, the dashboard and the schema of watercooler.yaml.
+//   --low-memory  builds one part at a time and writes no source maps, so that a Pi can do it
 import { spawn } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
+import { EXTERNAL } from "./bundle/external-packages.mjs";
 import { bundleOptions } from "./bundle/options.mjs";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -34,7 +27,7 @@ const DESCRIBING = [
   "src/cli/program.ts",
   "src/cli/commands/machine/completion.ts",
 ];
-const isForPi = process.argv.includes("--without-tests");
+const isForPi = process.argv.includes("--low-memory");
 
 function run(name, args) {
   return new Promise((resolve, reject) => {
@@ -48,36 +41,26 @@ function run(name, args) {
 
 const packageFile = (...parts) => join("node_modules", ...parts);
 
-/** Compiles all files one by one, for the tests. "npm run check" checks the types. */
-const compileAll = () =>
-  run("tsc", [packageFile("typescript", "bin", "tsc"), "-p", "tsconfig.json", "--noCheck"]);
-
-/** tsc needs 500 MB. */
-const compileDescribing = () =>
-  build({
+/**
+ * Writes the JSON Schema of the configuration and the OpenAPI document. The modules that describe
+ * the program stay in dist/describe, where the Debian build reads them for the manual pages.
+ */
+async function describe() {
+  await build({
     entryPoints: DESCRIBING,
-    outbase: ".",
-    outdir: "dist/build",
+    entryNames: "[name]",
+    outdir: "dist/describe",
     bundle: true,
     splitting: true,
     format: "esm",
     platform: "node",
     packages: "external",
+    // Otherwise "paths" in tsconfig.json would put SQLite into these files.
+    external: EXTERNAL,
   });
 
-/** Imports such as "#base/id" lead to the sources. In compiled files they lead to compiled ones. */
-function mapImports() {
-  const { type, imports } = JSON.parse(readFileSync("package.json", "utf8"));
-  const manifest = JSON.stringify({ type, imports }).replaceAll('.ts"', '.js"');
-  writeFileSync("dist/build/package.json", manifest);
-}
-
-async function compile() {
-  await (isForPi ? compileDescribing() : compileAll());
-  mapImports();
-
-  const built = (path) => import(pathToFileURL(join(root, "dist/build/src", path)).href);
-  (await built("config/json-schema.js")).writeJsonSchema(SCHEMA);
+  const built = (name) => import(pathToFileURL(join(root, "dist/describe", name)).href);
+  (await built("json-schema.js")).writeJsonSchema(SCHEMA);
   (await built("describe-api.js")).writeOpenApi(OPENAPI);
 }
 
@@ -103,7 +86,7 @@ async function page() {
 rmSync("dist/cache", { recursive: true, force: true });
 mkdirSync("dist/cache", { recursive: true });
 // Other tools also write to dist, so remove only these.
-for (const own of [STAMP, SCHEMA, "dist/build", "dist/app", "dist/dashboard"]) {
+for (const own of [STAMP, SCHEMA, "dist/describe", "dist/app", "dist/dashboard"]) {
   rmSync(own, { recursive: true, force: true });
 }
 // The stamp has the time of the start, so that a file changed during the build is built next time.
@@ -113,7 +96,7 @@ cpSync("src/locales", "dist/app/locales", {
   filter: (path) => !path.endsWith(".md"),
 });
 const parts = [];
-for (const together of isForPi ? [[page], [bundle], [compile]] : [[compile, bundle, page]]) {
+for (const together of isForPi ? [[page], [bundle], [describe]] : [[describe, bundle, page]]) {
   parts.push(...(await Promise.allSettled(together.map((part) => part()))));
 }
 const failures = parts.filter(({ status }) => status === "rejected");

@@ -33,7 +33,10 @@ if (process.platform === "win32") {
 
 const MODULES = "node_modules/.package-lock.json";
 const ABI_FILE = "node_modules/.watercooler-abi";
-/** All built code is in dist, so Node.js finds this link before the package in node_modules. */
+/**
+ * The bundle is in dist, so Node.js finds this link before the package in node_modules. Code that
+ * runs from source finds it through "paths" in tsconfig.json.
+ */
 const SQLITE_LINK = "dist/node_modules/better-sqlite3";
 const PREBUILT_SQLITE = "../../node_modules/better-sqlite3-prebuilt";
 /** Every compilation empties this folder, also one by a manual "npm rebuild". */
@@ -42,8 +45,8 @@ const UNOPTIMISED_FILE = "node_modules/better-sqlite3/build/.unoptimised";
 const UNOPTIMISED = { CFLAGS: "-O0", CXXFLAGS: "-O0" };
 /** The native modules for I2C and GPIO. They need Linux and a compiler. */
 const WIRE_MODULES = ["i2c-bus", "epoll"];
-const SOURCES = ["src", "firmware-bridge/src", "test", "bench", "scripts"];
-const FILES = ["package.json", "tsconfig.json", MODULES];
+const SOURCES = ["src", "firmware-bridge/src", "scripts/bundle"];
+const FILES = ["package.json", "tsconfig.json", "scripts/build.mjs", MODULES];
 /** A checkout writes the files in any order within this time. */
 const CHECKOUT_MS = 2_000;
 

@@ -1,4 +1,4 @@
-// Runs the compiled tests. A file's name says what it costs:
+// Runs the test suites from source. A file's name says which suite it belongs to:
 //   x.test.ts        is quick, and "npm test" runs it
 //   x.slow.test.ts   starts processes or a browser, or computes for long; "npm run test:all" adds it
 //   x.long.test.ts   takes many minutes; only "--long" runs it
@@ -6,13 +6,14 @@
 // The folders of test/system that SEPARATE names each need their name as an option.
 // "--verbose" prints every test, and the time of each file.
 // Failures are repeated at the end, and added to the file that FAILURES_FILE names.
+//
+// You don't need this script for a single file: node --import tsx --test FILE. It exists because
+// "node --test" starts a process for each file and has no order, which takes several times as long
+// for a whole suite. See testing/schedule.mjs.
 import { appendFileSync, readdirSync } from "node:fs";
-import { dirname } from "node:path";
-import { runFile } from "./testing/run-file.mjs";
-import { schedule } from "./testing/schedule.mjs";
+import { runJob } from "./testing/run-job.mjs";
+import { jobsOf, schedule } from "./testing/schedule.mjs";
 
-const FOLDER = "dist/build/test";
-const ENDING = ".test.js";
 /** These suites run one file at a time. */
 const SEPARATE = [
   "long",
@@ -26,9 +27,9 @@ const SEPARATE = [
   "zigbee2mqtt",
   "mcp",
 ];
-/** A test file that takes longer hangs. Waiting for the processor does not count. */
-const FILE_MS_MAX = 900_000;
-const SEPARATE_FILE_MS_MAX = 4 * 3_600_000;
+/** A process that takes longer hangs. Waiting for the processor does not count. */
+const JOB_MS_MAX = 900_000;
+const SEPARATE_JOB_MS_MAX = 4 * 3_600_000;
 /** The end of the output has only the names of further failures. */
 const SUMMARIES_MAX = 10;
 
@@ -50,23 +51,21 @@ if (suite !== undefined && suite !== "all" && !isSeparate) {
   process.exit(2);
 }
 const isVerbose = isSeparate || process.argv.includes("--verbose");
-const words = args
-  .filter((arg) => !arg.startsWith("--"))
-  .map((word) => word.replace(/^\.\//, "").replace(/\.(ts|js)$/, ""));
+const words = args.filter((arg) => !arg.startsWith("--")).map((word) => word.replace(/^\.\//, ""));
 
 /** The suite that a file belongs to. */
 function suiteOf(path) {
-  const folder = SEPARATE.find((name) => path.startsWith(`system/${name}/`));
-  return folder ?? /\.(slow|long)\.test\.js$/.exec(path)?.[1] ?? "quick";
+  const folder = SEPARATE.find((name) => path.startsWith(`test/system/${name}/`));
+  return folder ?? /\.(slow|long)\.test\.ts$/.exec(path)?.[1] ?? "quick";
 }
 const everyday = suite === "all" || words.length > 0 ? ["quick", "slow"] : ["quick"];
 const suites = isSeparate ? [suite] : everyday;
-const names = readdirSync(FOLDER, { recursive: true })
-  .filter((path) => path.endsWith(ENDING) && suites.includes(suiteOf(path)))
-  .filter((path) => words.length === 0 || words.some((word) => `test/${path}`.includes(word)))
-  .map((path) => path.slice(0, -ENDING.length))
+const files = readdirSync("test", { recursive: true })
+  .map((path) => `test/${path}`)
+  .filter((path) => path.endsWith(".test.ts") && suites.includes(suiteOf(path)))
+  .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
   .sort();
-if (names.length === 0) {
+if (files.length === 0) {
   console.error(`No test file has ${words.join(" or ")} in its path.`);
   process.exit(1);
 }
@@ -84,58 +83,58 @@ if (!isSeparate) delete process.env.NODE_EXTRA_CA_CERTS;
 // Commands write times and numbers as the locale says.
 process.env.LC_ALL = "C.UTF-8";
 
-// Loading the program takes longer than most quick tests, so those of one folder share a process.
-const jobs = new Map();
-for (const name of names) {
-  const job = suiteOf(name + ENDING) === "quick" ? `${dirname(name)}/*` : name;
-  jobs.set(job, [...(jobs.get(job) ?? []), `./${FOLDER}/${name}${ENDING}`]);
-}
-// The same random values in each run. Only the long tests try new ones.
-const preloaded = suite === "long" ? [] : [`./${FOLDER}/support/fixed-seed.js`];
+const flags = [
+  "--import=tsx",
+  ...(isSeparate ? [] : V8_FLAGS),
+  // Property tests use the same random values in each run. Only the long tests try new ones.
+  ...(suite === "long" ? [] : ["--import=./test/support/fixed-seed.ts"]),
+];
+const jobs = isSeparate ? files.map((file) => ({ name: file, files: [file] })) : jobsOf(files);
+const finished = [];
 
-const files = [];
-
-async function run(name, niceness = 0) {
+async function run(job) {
   const lines = [];
-  const paths = [...preloaded, ...jobs.get(name)];
-  const results = await runFile(paths.pop(), {
-    flags: [...(isSeparate ? [] : V8_FLAGS), ...paths.map((path) => `--import=${path}`)],
-    niceness,
-    limitMs: isSeparate ? SEPARATE_FILE_MS_MAX : FILE_MS_MAX,
-    // The lines of files that run at the same time must not mix.
-    print: isSeparate || jobs.size === 1 ? console.log : (line) => lines.push(line),
+  const results = await runJob(job, {
+    flags,
+    limitMs: isSeparate ? SEPARATE_JOB_MS_MAX : JOB_MS_MAX,
+    // The lines of jobs that run at the same time must not mix.
+    print: isSeparate || jobs.length === 1 ? console.log : (line) => lines.push(line),
   });
-  files.push({ name, ...results });
+  finished.push({ name: job.name, ...results });
 
   const hasFailed = results.failed.length > 0;
-  const count = `${files.length}/${jobs.size}`.padStart(7);
+  const count = `${finished.length}/${jobs.length}`.padStart(7);
   const outcome = hasFailed ? `${results.failed.length} failed` : `${results.passed} passed`;
-  console.log(`${count} ${hasFailed ? "✖" : "✔"} ${name}: ${outcome}`);
+  console.log(`${count} ${hasFailed ? "✖" : "✔"} ${job.name}: ${outcome}`);
 
   const shown = lines.filter((line) => isVerbose || (hasFailed && !/^ *✔/.test(line)));
   if (shown.length > 0) console.log(shown.join("\n"));
 }
 
-console.log(`Running the tests with Node.js ${process.versions.node} ...`);
-if (isSeparate) for (const name of names) await run(name);
-else await schedule([...jobs.keys()], run);
-
-if (isVerbose || suite === "all") {
+/** Prints the time of each process, and of each file that took a second in a shared process. */
+function printTimes() {
   const row = (wall, cpu, name) => console.log(`# ${wall.padStart(7)} ${cpu.padStart(7)}  ${name}`);
   row("seconds", "CPU", "file");
-  for (const { name, wallS, cpuS } of files.toSorted((one, other) => one.wallS - other.wallS)) {
+
+  for (const { name, wallS, cpuS, fileMs } of finished.toSorted((a, b) => a.wallS - b.wallS)) {
     row(wallS.toFixed(1), cpuS.toFixed(1), name);
+    const longest = Object.entries(fileMs).filter(([file, ms]) => file !== name && ms >= 1_000);
+    for (const [file, ms] of longest) row((ms / 1_000).toFixed(1), "", `  ${file}`);
   }
-  const cpuS = files.reduce((sum, file) => sum + file.cpuS, 0);
+
+  const cpuS = finished.reduce((sum, job) => sum + job.cpuS, 0);
   row(process.uptime().toFixed(1), cpuS.toFixed(1), "the whole run");
 }
 
-const titleOf = (test, file) => `${test} in test/${file.name}.test.ts`;
-const failed = files.flatMap((file) =>
-  file.failed.map(({ test, summary }) => ({ title: titleOf(test, file), summary })),
-);
-const skipped = files.flatMap((file) => file.skipped.map((test) => titleOf(test, file)));
-const passed = files.reduce((sum, file) => sum + file.passed, 0);
+console.log(`Running ${files.length} test files with Node.js ${process.versions.node} ...`);
+if (isSeparate) for (const job of jobs) await run(job);
+else await schedule(jobs, run);
+
+if (isVerbose || suite === "all") printTimes();
+
+const failed = finished.flatMap((job) => job.failed);
+const skipped = finished.flatMap((job) => job.skipped);
+const passed = finished.reduce((sum, job) => sum + job.passed, 0);
 const problems = [
   ...failed.flatMap(({ title, summary }, at) => [
     `failed ${title}`,

@@ -2,7 +2,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
-const BUILT = "dist/build/test";
 /** Each tool's description, and the arguments for Node.js. */
 const TOOLS = {
   "test-long": ["runs the tests that take many minutes each", "scripts/test.mjs", "--long"],
@@ -23,22 +22,16 @@ const TOOLS = {
   "test-mcp": ["tests with the official client of MCP", "scripts/mcp/test.mjs"],
   "test-layout": [
     "looks at every page in each size, theme and language",
-    `${BUILT}/dashboard/layout/matrix.long.test.js`,
+    "test/dashboard/layout/matrix.long.test.ts",
   ],
-  chaos: ["gives random faults to an office of real nodes", `${BUILT}/system/chaos/chaos.js`],
-  "torture-store": ["kills a store and cuts its power", `${BUILT}/system/chaos/torture-store.js`],
-  fuzz: ["sends random input to every parser", `${BUILT}/system/fuzz/fuzz.js`],
-  "measure-growth": [
-    "checks that memory and files stop growing",
-    `${BUILT}/system/chaos/growth.js`,
-  ],
+  chaos: ["gives random faults to an office of real nodes", "test/system/chaos/chaos.ts"],
+  "torture-store": ["kills a store and cuts its power", "test/system/chaos/torture-store.ts"],
+  fuzz: ["sends random input to every parser", "test/system/fuzz/fuzz.ts"],
+  "measure-growth": ["checks that memory and files stop growing", "test/system/chaos/growth.ts"],
   deb: ["builds the Debian packages in dist/packages", "deploy/deb/build.mjs"],
   "set-up-releases": ["sets the address and key of your releases", "deploy/release/set-up.mjs"],
-  "save-data": [
-    "keeps a data folder of this version for tests",
-    `${BUILT}/system/released/save.js`,
-  ],
-  pictures: ["takes the README's pictures of the demo", `${BUILT}/dashboard/pictures.js`],
+  "save-data": ["keeps a data folder of this version for tests", "test/system/released/save.ts"],
+  pictures: ["takes the README's pictures of the demo", "test/dashboard/pictures.ts"],
 };
 const USAGE = [
   "Usage: npm run tool -- NAME [options]\n",
@@ -59,7 +52,8 @@ process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const setup = spawnSync(process.execPath, ["scripts/setup.mjs"], { stdio: "inherit" });
 if (setup.status !== 0) process.exit(1);
 
-const tool = spawn(process.execPath, [...TOOLS[name].slice(1), ...options], { stdio: "inherit" });
+const args = ["--import=tsx", ...TOOLS[name].slice(1), ...options];
+const tool = spawn(process.execPath, args, { stdio: "inherit" });
 // The tool cleans up before it ends. A terminal sends Ctrl-C to it directly.
 process.on("SIGINT", () => {});
 process.on("SIGTERM", () => tool.kill("SIGTERM"));

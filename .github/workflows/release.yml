@@ -57,7 +57,7 @@ jobs:
           node-version: 24
           package-manager-cache: false
       - run: npm ci --ignore-scripts --no-audit --no-fund
-      - run: node scripts/build.mjs --without-tests
+      - run: node scripts/build.mjs --low-memory
       - run: node deploy/deb/build.mjs
       - uses: actions/upload-artifact@v7
         with:

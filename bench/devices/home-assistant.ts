@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Entity, HomeAssistant } from "#test/system/home-assistant/home-assistant";
+import { ROOT } from "../../test/support/repository.ts";
 import { until } from "../measuring.ts";
 import { Lamp, type Motion, serveLamp } from "../office/lamp.ts";
 import { progress } from "../report.ts";
 import type { Options } from "../sections.ts";
-import { ROOT } from "../service.ts";
 import { beginStep, warmUp } from "../steps.ts";
 import {
   DEVICES,

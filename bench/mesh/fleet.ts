@@ -49,7 +49,7 @@ export class Fleet {
 
   private startMember(plan: Plan): void {
     const { title, program, env = process.env } = this.system;
-    const child = fork(program, [JSON.stringify(plan)], { env });
+    const child = fork(program, [JSON.stringify(plan)], { env, execArgv: [] });
     this.children.set(plan.index, child);
     child.on("message", (report: Report) => {
       if (report.type === "open") this.open += 1;

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { mintCertificates } from "#trust/keys/certificate";
 import { makeRootKey } from "#trust/keys/root-key";
 import { enrol } from "#trust/members/enrol";
-import { MINT, ROOT, SERVICE_ENV } from "../service.ts";
+import { ROOT } from "../../test/support/repository.ts";
+import { MINT, SERVICE_ENV } from "../service.ts";
 
 export const RIVALS = join(ROOT, "bench/rivals");
 
@@ -28,12 +29,12 @@ export interface System {
 
 export const TREE: System = {
   title: "bare `ws` tree",
-  program: join(ROOT, "dist/build/bench/mesh/tree.js"),
+  program: join(ROOT, "dist/bench/tree.js"),
 };
 
 export const MOSQUITTO: System = {
   title: "mosquitto's clients",
-  program: join(ROOT, "dist/build/bench/mesh/mosquitto.js"),
+  program: join(ROOT, "dist/bench/mosquitto.js"),
   async prepare({ folder, address, port }) {
     const config = join(folder, "mosquitto.conf");
     writeFileSync(config, `listener ${port} ${address}\nallow_anonymous true\n`);
@@ -59,7 +60,7 @@ export const GOSSIPSUB: System = {
 
 export const WATERCOOLER: System = {
   title: "Watercooler",
-  program: join(ROOT, "dist/bench/app/ours.js"),
+  program: join(ROOT, "dist/bench/ours.js"),
   env: SERVICE_ENV,
   // As on Pis that ran before: each has its key, its membership and its certificate.
   async prepare({ folder, count }) {

@@ -9,11 +9,12 @@ import { freePorts } from "#test/support/node-process";
 import { RealOffice } from "#test/support/real-office";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
 import { enrol } from "#trust/members/enrol";
+import { ROOT } from "../../test/support/repository.ts";
 import { corePercent, memoryMiB, until } from "../measuring.ts";
 import { profile } from "../profile.ts";
 import { reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
-import { MINT, type Pi, ROOT, startPis } from "../service.ts";
+import { MINT, type Pi, startPis } from "../service.ts";
 import { beginStep, warmUp } from "../steps.ts";
 import type { OriginsPlan } from "./origins.ts";
 
@@ -36,7 +37,9 @@ export async function startLargeOffice(): Promise<Pi> {
     origins: PIS,
     rootPem: office.root.privateKeyPem,
   };
-  const feeder = fork(join(ROOT, "dist/bench/app/origins.js"), [JSON.stringify(plan)]);
+  const feeder = fork(join(ROOT, "dist/bench/origins.js"), [JSON.stringify(plan)], {
+    execArgv: [],
+  });
   feeder.once("exit", () => {
     throw new Error("The program with the other Pis' readings has ended.");
   });

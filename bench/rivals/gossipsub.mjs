@@ -7,8 +7,8 @@ import { identify } from "@libp2p/identify";
 import { tcp } from "@libp2p/tcp";
 import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p } from "libp2p";
-import { parsePayload, payload } from "../../dist/build/bench/mesh/payload.js";
-import { serve } from "../../dist/build/bench/mesh/serve.js";
+import { parsePayload, payload } from "../../dist/bench/payload.js";
+import { serve } from "../../dist/bench/serve.js";
 
 const TOPIC = "office";
 const REDIAL_MS = 1_000;

@@ -1,8 +1,8 @@
 // Hyperswarm: all members join one topic and connect to each other. A write goes to all
 // connections.
 import Hyperswarm from "hyperswarm";
-import { parsePayload, payload } from "../../dist/build/bench/mesh/payload.js";
-import { serve } from "../../dist/build/bench/mesh/serve.js";
+import { parsePayload, payload } from "../../dist/bench/payload.js";
+import { serve } from "../../dist/bench/serve.js";
 
 const TOPIC = Buffer.alloc(32, "office");
 const REFRESH_MS = 3_000;

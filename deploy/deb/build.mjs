@@ -112,10 +112,10 @@ function addProgram(stage, { version }) {
 
 /** The commands and the shell completion. Only names and descriptions are read, no command runs. */
 async function commandLine(version) {
-  const built = (path) => import(pathToFileURL(join("dist/build/src", path)).href);
+  const built = (path) => import(pathToFileURL(join("dist/describe", path)).href);
   const [{ createProgram }, { completionScript }] = await Promise.all([
-    built("cli/program.js"),
-    built("cli/commands/machine/completion.js"),
+    built("program.js"),
+    built("completion.js"),
   ]);
   const silent = { version, stdout: () => {}, stderr: () => {}, env: {} };
   const program = await createProgram(silent, () => {});

@@ -20,7 +20,7 @@ node deploy/deb/trim-packages.mjs "$(npm config get registry)"
 npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error --maxsockets=4
 
 echo "- the program and its page"
-node scripts/build.mjs --without-tests
+node scripts/build.mjs --low-memory
 
 echo "- the Debian package"
 # Other Pis fetch this file. zstd makes it a third in seconds, where xz needs minutes and more memory.

@@ -8,6 +8,7 @@ const FOR_CHECKS_AND_TESTS = [
   "axe-core",
   "knip",
   "playwright-core",
+  "tsx",
   "typescript",
 ];
 const registry = process.argv[2].replace(/\/$/, "");

@@ -15,6 +15,6 @@ export const bundleOptions = {
   minifyWhitespace: true,
   minifySyntax: true,
   // The package has no source maps, and they would not fit the memory of a small Pi.
-  sourcemap: process.argv.includes("--without-tests") ? false : "linked",
+  sourcemap: process.argv.includes("--low-memory") ? false : "linked",
   logLevel: "warning",
 };

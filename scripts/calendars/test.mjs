@@ -7,6 +7,8 @@ import { createServer } from "node:http";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { bookingsIn } from "#office/calendars/feed/occurrences";
+import { readFeed } from "#office/calendars/feed/start-reader";
 
 const VERSION = "3.10.3";
 const ZONE = "America/New_York";
@@ -16,9 +18,6 @@ const source = `recurring_ical_events-${VERSION}`;
 const python = join(folder, "bin/python");
 const run = (program, ...args) =>
   execFileSync(program, args, { maxBuffer: 2 ** 28, stdio: ["ignore", "pipe", "inherit"] });
-const built = (name) => import(`../../dist/build/src/office/calendars/feed/${name}.js`);
-const { bookingsIn } = await built("occurrences");
-const { readFeed } = await built("start-reader");
 
 /** The known kinds of difference, with their files. */
 const EXPLANATIONS = {

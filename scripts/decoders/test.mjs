@@ -6,6 +6,8 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { decodeAdvertisement } from "#firmware-bridge/bluetooth/formats/all";
+import { fuzzDecoders, generatePackets } from "#test/firmware-bridge/bluetooth/packets";
 import { createEnvironment } from "../home-assistant/install.mjs";
 
 const PACKETS_PER_FORMAT = 10_000;
@@ -14,9 +16,6 @@ const file = process.argv[2];
 const SEED = Number(process.env.SEED ?? 1);
 
 const beside = (path) => new URL(path, import.meta.url);
-const built = (path) => import(beside(`../../dist/build/${path}`).href);
-const { decodeAdvertisement } = await built("firmware-bridge/src/bluetooth/formats/all.js");
-const { fuzzDecoders, generatePackets } = await built("test/firmware-bridge/bluetooth/packets.js");
 
 const isErrorCode = (values) => values.length === 1 && values[0] === null;
 const isClose = (ours, theirs, tolerance) =>

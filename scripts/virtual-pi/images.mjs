@@ -13,6 +13,7 @@ import {
   rmSync,
 } from "node:fs";
 import { basename, join } from "node:path";
+import { buildSync } from "esbuild";
 import { download, once, tidy } from "./kernel.mjs";
 
 const GUEST = "test/system/hardware/guest";
@@ -26,7 +27,7 @@ const OWN_FILES = [
   ["systemd/sysusers.conf", "sysusers.d/watercooler.conf"],
   ["systemd/watercooler.service", "systemd/system/watercooler.service"],
 ];
-const AGENT = "dist/build/test/system/hardware/guest/agent.js";
+const AGENT = "test/system/hardware/guest/agent.ts";
 const ROOT_PACKAGES = [
   "systemd",
   "systemd-sysv",
@@ -75,6 +76,11 @@ export function rootImage(cache, suite, more = [], name = more.length === 0 ? "r
   return join(image, "root.squashfs");
 }
 
+/** Compiles the agent into this folder, because the virtual Pi has no tsx. */
+function writeAgent(folder) {
+  buildSync({ entryPoints: [AGENT], outfile: join(folder, "agent.mjs"), format: "esm" });
+}
+
 /** The folders of the packages that users install, without the development packages. */
 function productionModules() {
   const { packages } = JSON.parse(readFileSync("node_modules/.package-lock.json", "utf8"));
@@ -99,7 +105,7 @@ export function appImage(work) {
     cpSync(SQLITE_LINK, join(program, SQLITE_LINK), { recursive: true, dereference: true });
   }
   copyFileSync(process.execPath, join(folder, "node"));
-  copyFileSync(AGENT, join(folder, "agent.mjs"));
+  writeAgent(folder);
   cpSync(join(GUEST, "etc"), join(folder, "etc"), { recursive: true });
   for (const [from, to] of OWN_FILES) cpSync(from, join(folder, "etc", to));
   return packedImage(folder);
@@ -117,7 +123,7 @@ export function packagesImage(work, packages, node = process.execPath) {
     cpSync(join(GUEST, units, name), join(folder, units, name), { verbatimSymlinks: true });
   }
   copyFileSync(node, join(folder, "node"));
-  copyFileSync(AGENT, join(folder, "agent.mjs"));
+  writeAgent(folder);
   for (const file of ["deploy/install.sh", ...packages]) {
     // apt skips a release whose files are no newer than those of the last one.
     cpSync(file, join(folder, basename(file)), { recursive: true, preserveTimestamps: true });

@@ -1,7 +1,7 @@
 // "npm run tool -- test-arm64": publishes two versions of the arm64 package with a throwaway key.
 // Then the tests in test/system/arm64 install them on an emulated arm64 Debian 13.
 import { join } from "node:path";
-import { ReleaseOwner } from "../../dist/build/test/deploy/release-owner.js";
+import { ReleaseOwner } from "../../test/deploy/release-owner.ts";
 import { arm64Kernel, arm64Root } from "./arm64.mjs";
 import { bootImage, emptyDisk, packagesImage } from "./images.mjs";
 import { standInNode, testPackage } from "./packages.mjs";

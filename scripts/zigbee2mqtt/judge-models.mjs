@@ -1,13 +1,12 @@
 // Gives the discovery messages of all models to our drivers. The models' own descriptions of their
 // values ("exposes") say what is right. Each result begins with "right", "missed" or "WRONG".
-import { allModels, convert } from "./models.mjs";
 
-const built = (path) => import(new URL(`../../dist/build/${path}`, import.meta.url).href);
-const { MqttDiscovery } = await built("firmware-bridge/src/mqtt/discovery.js");
-const { offersOf } = await built("firmware-bridge/src/mqtt/offers.js");
-const { MqttValve } = await built("firmware-bridge/src/mqtt/valve.js");
-const { mqttClimate } = await built("firmware-bridge/src/mqtt/climate.js");
-const { StandInBroker } = await built("test/support/stand-ins/broker.js");
+import { mqttClimate } from "#firmware-bridge/mqtt/climate";
+import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
+import { offersOf } from "#firmware-bridge/mqtt/offers";
+import { MqttValve } from "#firmware-bridge/mqtt/valve";
+import { StandInBroker } from "#test/support/stand-ins/broker";
+import { allModels, convert } from "./models.mjs";
 
 const TOPIC = "zigbee2mqtt/device";
 const UNEXPLAINED = "WRONG: missed, and nothing explains it";

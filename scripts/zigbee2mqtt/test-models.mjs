@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { WITH_TSX } from "#test/support/repository";
 import { installZigbee2mqtt } from "./install.mjs";
 
 const CONFIGURATION = {
@@ -16,7 +17,7 @@ const data = mkdtempSync(join(tmpdir(), "watercooler-zigbee-models-"));
 writeFileSync(join(data, "configuration.yaml"), JSON.stringify(CONFIGURATION));
 
 const judge = fileURLToPath(new URL("judge-models.mjs", import.meta.url));
-const { status } = spawnSync(join(folder, "bin", "node"), [judge], {
+const { status } = spawnSync(join(folder, "bin", "node"), [WITH_TSX, judge], {
   cwd: folder,
   stdio: "inherit",
   env: { ...process.env, ZIGBEE2MQTT_DATA: data },

@@ -1,12 +1,11 @@
 import { readFile } from "node:fs/promises";
 
 /**
- * The path of a file that the build puts beside the bundle in `dist/app`. Tests run from
- * `dist/build` and use the same files.
+ * Returns the path of a file that the build puts beside the bundle in `dist/app`. Code that runs
+ * from source uses the same files: `src/base` and `dist/app` are both two levels below the root.
  */
 export function builtFile(path: string): string {
-  const here = import.meta.url;
-  const bundle = `${here.slice(0, here.lastIndexOf("/dist/"))}/dist/app/`;
+  const bundle = new URL("../../dist/app/", import.meta.url);
   return decodeURIComponent(new URL(path, bundle).pathname);
 }
 

@@ -3,12 +3,11 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { ROOT } from "../support/repository.ts";
 import { documentedNode } from "./documented-node.ts";
 
-const root = fileURLToPath(new URL("../../../../", import.meta.url));
-const page = readFileSync(join(root, "docs/http.md"), "utf8");
+const page = readFileSync(join(ROOT, "docs/http.md"), "utf8");
 const METHODS = ["POST", "PUT", "GET", "DELETE"];
 
 interface Description {

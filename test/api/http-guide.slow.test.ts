@@ -4,10 +4,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
-import { launch, repository, skip } from "../dashboard/chromium.ts";
+import { launch, skip } from "../dashboard/chromium.ts";
 import { RealOffice } from "../support/real-office.ts";
+import { inRepository } from "../support/repository.ts";
 
-const guide = readFileSync(join(repository(), "docs/http.md"), "utf8");
+const guide = readFileSync(inRepository("docs/http.md"), "utf8");
 
 test("the guide's commands work, and its page shows a reading live", { skip }, async (context) => {
   const office = RealOffice.empty(context);

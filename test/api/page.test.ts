@@ -1,15 +1,14 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
 import { nodesFeature } from "#office/nodes/feature";
 import { nodeTable } from "#office/nodes/tables";
 import { pictureChanges, placeChange } from "#office/rooms/changes";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
+import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 
 const json = { "content-type": "application/json" };
-const staticDir = join(fileURLToPath(new URL("../../../", import.meta.url)), "dashboard");
+const staticDir = inRepository("dist/dashboard");
 
 test("rooms can be placed and removed, and scripts in the plan's picture don't run", async (context) => {
   const { port, pi } = await serve(context);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { execFile, spawnSync } from "node:child_process";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
+import { inRepository } from "../support/repository.ts";
 import { documentedNode } from "./documented-node.ts";
 
-const CONFIG = fileURLToPath(new URL("../../../../test/api/schemathesis.toml", import.meta.url));
+const CONFIG = inRepository("test/api/schemathesis.toml");
 /** Random requests for each operation: a minute in all. */
 const EXAMPLES_MAX = 5;
 

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { exec } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { promisify } from "node:util";
 import { MINUTE_MS } from "#base/time/time";
@@ -17,7 +16,6 @@ import type { PersonDocument } from "#office/people/schemas";
 import type { ReportDocument } from "#office/report/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
-import { repository } from "../dashboard/chromium.ts";
 import {
   assertFailed,
   assertNoTrace,
@@ -27,6 +25,7 @@ import {
   start,
 } from "../support/cli-harness.ts";
 import { sentencesOf } from "../support/problems.ts";
+import { inRepository } from "../support/repository.ts";
 import { assertWithin, until } from "../support/until.ts";
 
 const END_MS_MAX = 2_000;
@@ -165,7 +164,7 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
 
 test("demo: the README's curl lines give the answers that it shows", async (context) => {
   const { office } = await demo(context);
-  const readme = readFileSync(join(repository(), "README.md"), "utf8");
+  const readme = readFileSync(inRepository("README.md"), "utf8");
   const examples = [...readme.matchAll(/^\$ (curl .*)\n(.*)$/gm)];
   assert.equal(examples.length, 3);
 

@@ -5,7 +5,6 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { nearest } from "#base/text/nearest";
 import { parseDuration } from "#base/time/duration";
@@ -13,9 +12,10 @@ import { checkConfig } from "#config/check";
 import { completeConfig, nameOf } from "#config/config";
 import { jsonSchema } from "#config/json-schema";
 import { loadConfig } from "#config/load";
+import { inRepository } from "../support/repository.ts";
 
 const AROUND = { env: {}, hostname: "Pi 3.local", homedir: "/home/pi" };
-const EXAMPLE = fileURLToPath(new URL("../../../../watercooler.example.yaml", import.meta.url));
+const EXAMPLE = inRepository("watercooler.example.yaml");
 
 async function problems(text: string): Promise<readonly string[]> {
   const checked = await checkConfig("w.yaml", text);

@@ -13,7 +13,7 @@ for (const trouble of ["full", "read-only"]) {
     const folder = mkdtempSync(join(tmpdir(), "watercooler-node-disk-"));
     try {
       // The script itself makes the other checks.
-      const times = JSON.parse(inOwnMounts("../../daemon/node-disk.js", folder, trouble));
+      const times = JSON.parse(inOwnMounts("test/daemon/node-disk.ts", folder, trouble));
       const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
       console.log(
         `# ${trouble}: reported after ${seconds(times.reportedMs)}, ` +

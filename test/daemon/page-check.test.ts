@@ -5,8 +5,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { promisify } from "node:util";
+import { WITH_TSX } from "../support/repository.ts";
 
-const MODULE = new URL("../../src/daemon/service/page-check.js", import.meta.url);
+const MODULE = new URL("../../src/daemon/service/page-check.ts", import.meta.url);
 
 test("a trial asks the Pi itself, although the environment names a proxy", async (context) => {
   const server = createServer((_, response) => response.writeHead(500).end());
@@ -18,6 +19,6 @@ test("a trial asks the Pi itself, although the environment names a proxy", async
   const env = { NODE_USE_ENV_PROXY: "1", http_proxy: "http://127.0.0.1:9" };
   const script = `import("${MODULE}").then(({ checkPage }) =>
     checkPage([{ scheme: "http", host: "127.0.0.1", port: ${port} }], ""))`;
-  const check = promisify(execFile)(process.execPath, ["--eval", script], { env });
+  const check = promisify(execFile)(process.execPath, [WITH_TSX, "--eval", script], { env });
   await assert.rejects(check, /GET \/ answers 500/);
 });

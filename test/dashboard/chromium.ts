@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
+import { inRepository } from "../support/repository.ts";
 
 /** Chromium's engine without the browser's window, which would double the cost of a test. */
 export const CHROMIUM = "/usr/bin/chromium-headless-shell";
@@ -34,13 +34,6 @@ export function launch({ flags = [], home, program }: LaunchOptions = {}): Promi
     args: [...FLAGS.split(" "), ...flags],
     ...env,
   });
-}
-
-/** Finds the root of the repository from the compiled tests. */
-export function repository(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, "src/dashboard/vite.config.ts"))) folder = dirname(folder);
-  return folder;
 }
 
 /** The list item with this heading, for example the card of a room. */
@@ -78,7 +71,7 @@ interface AxeViolation {
 
 /** The serious and critical accessibility problems that axe finds on the page. */
 export async function accessibilityIssues(page: Page): Promise<readonly string[]> {
-  await page.evaluate(readFileSync(join(repository(), AXE), "utf8"));
+  await page.evaluate(readFileSync(inRepository(AXE), "utf8"));
   const violations = (await page.evaluate(
     "axe.run().then((result) => result.violations)",
   )) as AxeViolation[];

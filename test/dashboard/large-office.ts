@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Browser, CDPSession, Page } from "playwright-core";
 import { type Kind, unitOf } from "#base/readings/kind";
@@ -7,7 +6,8 @@ import type { HistoryQuery } from "#office/history/charts";
 import type { ReadingView, RoomView } from "#office/rooms/views";
 import { FakeOffice, idOf, node, WALL_MS } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
-import { repository, WALL } from "./chromium.ts";
+import { inRepository } from "../support/repository.ts";
+import { WALL } from "./chromium.ts";
 
 const ROOMS = 200;
 const ROOMS_PER_FLOOR = 50;
@@ -78,7 +78,7 @@ export interface Served {
 
 export async function serveLarge(context: TestContext, rooms = ROOMS): Promise<Served> {
   const office = new LargeOffice(rooms);
-  const staticDir = join(repository(), "dist/dashboard");
+  const staticDir = inRepository("dist/dashboard");
   const { port } = await serveFake(context, { office, staticDir });
   return { office, url: `http://127.0.0.1:${port}/` };
 }

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import test, { after, before, type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import { keyOfPassword } from "#api/client/passwords";
@@ -14,17 +13,9 @@ import type { PlanDocument, RoomDocument, RoomTargetDocument } from "#office/roo
 import { KeyHolder } from "../support/administrator.ts";
 import { freePorts } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
+import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
-import {
-  card,
-  launch,
-  openView,
-  repository,
-  screenshot,
-  skip,
-  WALL,
-  waitForText,
-} from "./chromium.ts";
+import { card, launch, openView, screenshot, skip, WALL, waitForText } from "./chromium.ts";
 import { signedIn } from "./sign-in.ts";
 
 /** Time for nodes to start, separate or reconnect on a busy machine. */
@@ -47,7 +38,7 @@ interface Demo {
 /** Starts a demo of three real nodes. */
 async function startDemo(context: TestContext): Promise<Demo> {
   const [port = 0] = await freePorts(1);
-  const program = join(repository(), "bin/watercooler.js");
+  const program = inRepository("bin/watercooler.js");
   const args = [program, "demo", "--nodes", "3", "--json", "--port", String(port)];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   context.after(async () => {

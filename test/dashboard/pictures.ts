@@ -8,8 +8,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { Cli } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
+import { inRepository, ROOT } from "../support/repository.ts";
 import { until } from "../support/until.ts";
-import { launch, repository, WHOLE_CHROMIUM } from "./chromium.ts";
+import { launch, WHOLE_CHROMIUM } from "./chromium.ts";
 
 const LAPTOP = { width: 1_280, height: 830 };
 const PHONE = { width: 390, height: 850 };
@@ -64,7 +65,7 @@ try {
   const page = await browser.newPage({ viewport: LAPTOP, locale: "en-GB", timezoneId });
   page.setDefaultTimeout(WAIT_MS_MAX);
   const save = async (name: string) => {
-    const path = join(repository(), "docs/images", `${name}.png`);
+    const path = join(ROOT, "docs/images", `${name}.png`);
     await page.screenshot({ path, animations: "disabled" });
     console.log(`Wrote ${path}`);
   };
@@ -91,7 +92,7 @@ try {
   await page.goto(`${dashboard}#/pis`);
   await page.getByText("open-space-pi switches the lab's heater").waitFor();
   await page.getByText("5 Pis, 7 connections").waitFor();
-  await film(page, join(repository(), "docs/images/unplug.gif"), async () => {
+  await film(page, inRepository("docs/images/unplug.gif"), async () => {
     const unplug = page.getByRole("button", { name: "Unplug open-space-pi" });
     await sleep(STILL_MS_MAX);
     await unplug.hover();

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
 import { fault } from "#base/problems/fault";
@@ -9,15 +8,8 @@ import type { PersonDocument } from "#office/people/schemas";
 import type { RoomView } from "#office/rooms/views";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
-import {
-  accessibilityIssues,
-  launch,
-  PHONE,
-  repository,
-  screenshot,
-  skip,
-  waitForText,
-} from "./chromium.ts";
+import { inRepository } from "../support/repository.ts";
+import { accessibilityIssues, launch, PHONE, screenshot, skip, waitForText } from "./chromium.ts";
 
 const ROOMS = 300;
 const FLOORS = 6;
@@ -69,7 +61,7 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   skip,
 }, async (context) => {
   assert.ok(browser);
-  const staticDir = join(repository(), "dist/dashboard");
+  const staticDir = inRepository("dist/dashboard");
   const { port } = await serveFake(context, { office: new TallOffice(), staticDir });
   const page = await browser.newPage();
   context.after(() => page.close());
@@ -112,7 +104,7 @@ test("a room has its newest value when somebody scrolls to it or opens it", {
   const office = new TallOffice();
   const { port } = await serveFake(context, {
     office,
-    staticDir: join(repository(), "dist/dashboard"),
+    staticDir: inRepository("dist/dashboard"),
   });
   const page = await browser.newPage();
   context.after(() => page.close());

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import type { NodeId } from "#base/id";
@@ -7,14 +6,14 @@ import { fault } from "#base/problems/fault";
 import type { ReadingView } from "#office/rooms/views";
 import { FakeOffice, idOf, node, output, reading } from "../support/api-fake-office.ts";
 import { WAIT_MS_MAX } from "../support/api-harness.ts";
-import { repository } from "./chromium.ts";
+import { inRepository } from "../support/repository.ts";
 import { roomProblem } from "./fake-problems.ts";
 
 /** The address of the other Pis. Nothing answers there. */
 const OTHER_PI = "http://127.0.0.1:9";
 
 /** The built dashboard. */
-export const staticDir = join(repository(), "dist/dashboard");
+export const staticDir = inRepository("dist/dashboard");
 
 interface OpenedPage {
   readonly page: Page;

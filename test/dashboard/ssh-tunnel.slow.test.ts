@@ -9,13 +9,14 @@ import { keyOfPassword } from "#api/client/passwords";
 import { OWNER } from "../support/guide-office.ts";
 import { keepPackage, skipWithoutDpkg } from "../support/kept-package.ts";
 import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";
+import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 import { CHROMIUM, launch, skip as noBrowser, screenshot } from "./chromium.ts";
 import { KEY_MS_MAX, sendPassword, signedIn } from "./sign-in.ts";
 
 const SSHD = "/usr/sbin/sshd";
 const TUNNEL = "127.0.0.1:8080";
-const GUIDE = readFileSync(new URL("../../../../docs/security.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(inRepository("docs/security.md"), "utf8");
 const skip =
   noBrowser || lanMissing() || skipWithoutDpkg || (!existsSync(SSHD) && "needs openssh-server");
 

@@ -4,10 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
+import { ROOT } from "../support/repository.ts";
 
-const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const sums = readFileSync(join(ROOT, "deploy/deb/node.sha256"), "utf8");
 const [, SHIPPED = "", MAJOR = ""] = / node-((v\d+)[\d.]+)-/.exec(sums) ?? [];
 

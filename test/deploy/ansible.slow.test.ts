@@ -4,12 +4,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { PROGRAM } from "../support/cli-harness.ts";
 import { RealOffice } from "../support/real-office.ts";
+import { inRepository } from "../support/repository.ts";
 
-const FOLDER = fileURLToPath(new URL("../../../../deploy/ansible/", import.meta.url));
+const FOLDER = inRepository("deploy/ansible/");
 const has = spawnSync("ansible-playbook", ["--version"]).error === undefined;
 const skip = has ? false : "needs ansible-core";
 

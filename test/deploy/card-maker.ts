@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
+import { inRepository } from "../support/repository.ts";
 
-const CARDS = fileURLToPath(new URL("../../../../deploy/cards/", import.meta.url));
+const CARDS = inRepository("deploy/cards/");
 export const EXAMPLE_TABLE = join(CARDS, "cards.example.csv");
 export const JOIN_CODE = "01234-56789-ABCDE-FGHJK-MNPQR-STVWX-YZ012-34567";
 

@@ -14,9 +14,9 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import test, { type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
+import { inRepository } from "../support/repository.ts";
 
-const SCRIPT = fileURLToPath(new URL("../../../../deploy/install.sh", import.meta.url));
+const SCRIPT = inRepository("deploy/install.sh");
 const BUSES = "deploy/deb/root/usr/lib/watercooler/turn-on-buses";
 const PACKAGE = "watercooler_0.1.0_arm64.deb";
 const INSTALLS = /^env DEBIAN_FRONTEND=noninteractive apt-get install .*--force-confold .* (\S+)$/m;

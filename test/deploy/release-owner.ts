@@ -2,10 +2,9 @@ import assert from "node:assert/strict";
 import { execFile, spawnSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { ROOT } from "../support/repository.ts";
 
-const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 /** Signing must work with these files alone, without node_modules. */
 const FILES = ["deploy/release", "deploy/install.sh", "package.json", "CHANGELOG.md"];
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { parse } from "yaml";
+import { inRepository } from "../support/repository.ts";
 
 interface Step {
   readonly run?: string;
@@ -9,7 +10,7 @@ interface Step {
   readonly with?: { readonly name?: string };
 }
 
-const file = new URL("../../../../.github/workflows/release.yml", import.meta.url);
+const file = inRepository(".github/workflows/release.yml");
 const { jobs } = parse(readFileSync(file, "utf8")) as { jobs: Record<string, { steps: Step[] }> };
 
 const npmLines = (job: string) =>

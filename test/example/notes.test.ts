@@ -9,9 +9,10 @@ import { TableSet } from "#mesh/tables/table-set";
 import { simSigner } from "../simulator/trust.ts";
 import { LiveReader, serve } from "../support/api-harness.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
+import { ROOT } from "../support/repository.ts";
 import { notesFeature } from "./notes/feature.ts";
 import { noteTable } from "./notes/tables.ts";
-import { ROOT, readmeBlocks } from "./readme-blocks.ts";
+import { readmeBlocks } from "./readme-blocks.ts";
 
 const NOTE = { text: "Wet paint" };
 

@@ -12,7 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import test from "node:test";
-import { ROOT, readmeBlocks } from "./readme-blocks.ts";
+import { ROOT } from "../support/repository.ts";
+import { readmeBlocks } from "./readme-blocks.ts";
 
 /** Each part of a diff is one line of the file, and the lines to add below it. */
 function addLines(file: string, diff: string): void {

@@ -1,8 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-
-export const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
+import { ROOT } from "../support/repository.ts";
 
 /** The code blocks of `src/README.md` in one language, by the file that the line above names. */
 export function readmeBlocks(language: "ts" | "diff"): ReadonlyMap<string, string> {

@@ -16,6 +16,7 @@ import type { OutputView } from "#office/control/output-views";
 import type { ReadingView, RoomView } from "#office/rooms/views";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { ManualClock, ManualTimers } from "../support/manual-time.ts";
+import { settle } from "../support/settle.ts";
 
 export const ROOM_TOPIC = "watercooler/room/kitchen";
 export const SET_TOPIC = `${ROOM_TOPIC}/target/temperature/set`;
@@ -193,7 +194,7 @@ export class Rig {
     for (let gone = 0; gone < spanMs; gone += STEP_MS) {
       if (this.clock.monotonicMs() % UPDATE_MS === 0) for (const { update } of this.nodes) update();
       this.timers.advance(STEP_MS);
-      for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setImmediate(resolve));
+      for (let turn = 0; turn < 3; turn++) await settle();
     }
   }
 }

@@ -13,6 +13,7 @@ import type { InfluxSettings } from "#integrations/influx/settings";
 import { Readiness } from "#integrations/readiness";
 import type { ReadingView } from "#office/rooms/views";
 import { ManualClock } from "../support/manual-time.ts";
+import { settle } from "../support/settle.ts";
 import { until } from "../support/until.ts";
 import { InfluxSink, pointIn } from "./influx-sink.ts";
 
@@ -145,7 +146,7 @@ test("large batches are split, and the oldest readings are dropped", async (cont
     for (let turn = 0; turn < 100; turn++) {
       site.pass(60_000);
       site.pusher.update();
-      await new Promise((resolve) => setImmediate(resolve));
+      await settle();
     }
     return / 0 are waiting/.test(site.detail) && sink.points.length >= 20_000;
   });

@@ -4,12 +4,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
 import { freePorts } from "../support/node-process.ts";
+import { inRepository } from "../support/repository.ts";
 import { THREE_ROOMS, threeRooms } from "../support/three-rooms.ts";
 import { until } from "../support/until.ts";
 
-const DEPLOY = fileURLToPath(new URL("../../../../deploy/", import.meta.url));
+const DEPLOY = inRepository("deploy/");
 const CONFIG = join(DEPLOY, "prometheus/prometheus.yml");
 const hasAll = ["promtool", "prometheus"].every(
   (tool) => spawnSync(tool, ["--version"]).error === undefined,

@@ -37,7 +37,7 @@ const ports: SimPorts = {
   monotonicMs: () => performance.now(),
   signal: quit.signal,
   workers: availableParallelism(),
-  workerUrl: new URL("./swarm-worker.js", import.meta.url),
+  workerUrl: new URL("./swarm-worker.ts", import.meta.url),
   memoryMb: () => Math.round(process.memoryUsage.rss() / 1e6),
   writeFile: writeFileSync,
 };

@@ -6,10 +6,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
+import { inRepository } from "./repository.ts";
 import { WAIT_MS_MAX } from "./until.ts";
 
-export const PROGRAM = fileURLToPath(new URL("../../../../bin/watercooler.js", import.meta.url));
+export const PROGRAM = inRepository("bin/watercooler.js");
 
 /** Makes the program name its commands as on an installed Pi. */
 export const PACKAGE_HINTS = { WATERCOOLER_HINTS: "package" };

@@ -2,8 +2,9 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { inRepository } from "./repository.ts";
 
-const MANIFEST = new URL("../../../../package.json", import.meta.url);
+const MANIFEST = inRepository("package.json");
 
 const hasTools = ["dpkg-deb", "curl"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
 export const skipWithoutDpkg = hasTools ? false : "dpkg-deb or curl is not installed";

@@ -7,6 +7,7 @@ import { PACKAGE_HINTS, PROGRAM } from "./cli-harness.ts";
 import { BOX, type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
 import { RealOffice } from "./real-office.ts";
+import { WITH_TSX } from "./repository.ts";
 import { until } from "./until.ts";
 
 /** Separates the namespaces of simultaneous runs. */
@@ -156,6 +157,7 @@ export class Host {
       "exec",
       this.name,
       process.execPath,
+      ...(this.program.endsWith(".ts") ? [WITH_TSX] : []),
       this.program,
       "up",
       "--config",

@@ -42,9 +42,9 @@ import type { SimHost } from "../simulator/host.ts";
 import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
 import { World, type WorldOptions } from "../simulator/world.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
-import "./loaded-drivers.ts";
 import { officeChanges } from "./office-changes.ts";
 import { sampleOf, simSigning } from "./office-site.ts";
+import { settle } from "./settle.ts";
 import { StandInBroker } from "./stand-ins/broker.ts";
 import { MemoryHeader } from "./stand-ins/gpio.ts";
 import { MemoryI2cBus } from "./stand-ins/i2c.ts";
@@ -385,8 +385,8 @@ export class MemoryOffice {
   /** Lets virtual time pass until a promise that waits for timers settles, such as a chart. */
   async wait<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false;
-    const settle = () => (isSettled = true);
-    promise.then(settle, settle);
+    const markSettled = () => (isSettled = true);
+    promise.then(markSettled, markSettled);
     while (!isSettled) await this.run(10);
     return promise;
   }
@@ -395,7 +395,7 @@ export class MemoryOffice {
   async run(spanMs: Millis): Promise<void> {
     for (let ranMs = 0; ranMs < spanMs; ranMs += SECOND_MS) {
       this.world.run(Math.min(SECOND_MS, spanMs - ranMs));
-      await new Promise((resolve) => setImmediate(resolve));
+      await settle();
     }
   }
 }

@@ -9,10 +9,11 @@ import type { TestContext } from "node:test";
 import { freePorts } from "./node-process.ts";
 import { opensslCertificate } from "./openssl-certificate.ts";
 import type { RealOffice } from "./real-office.ts";
+import { inRepository } from "./repository.ts";
 import { until } from "./until.ts";
 
 export const PROXY_NAME = "pi.office.example";
-const GUIDE = new URL("../../../../docs/proxy.md", import.meta.url);
+const GUIDE = inRepository("docs/proxy.md");
 const TEMPORARY_FOLDERS = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
   .map((kind) => `${kind}_temp_path ${kind};`)
   .join(" ");

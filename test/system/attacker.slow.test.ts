@@ -11,10 +11,11 @@ import { phoneChange } from "#office/people/changes";
 import type { ReadingDocument, TargetDocument } from "#office/rooms/schemas";
 import { OLIVIA } from "../support/administrator.ts";
 import { Lan, lanMissing } from "../support/lan.ts";
+import { WITH_TSX } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 import { Capture, captureMissing, framesOf, streamsTo } from "./capture.ts";
 
-const SCRIPT = fileURLToPath(new URL("./attacker-script.js", import.meta.url));
+const SCRIPT = fileURLToPath(new URL("./attacker-script.ts", import.meta.url));
 const PERSON = "Zacharias Quillfeather";
 /** An unusual name, which can be found in any data. */
 const FAMILY_NAME = "Quillfeather";
@@ -91,7 +92,7 @@ test("an attacker on the LAN can't read names or change anything", {
   });
   const before = state();
   assert.deepEqual([before.target, before.nodes.length], [21, 2]);
-  const command = ["netns", "exec", attacker.name, process.execPath, SCRIPT];
+  const command = ["netns", "exec", attacker.name, process.execPath, WITH_TSX, SCRIPT];
   const args = [...command, a.address, capture.path, FAMILY_NAME, MAC];
   const { stdout } = await promisify(execFile)("ip", args, { timeout: PLAY_MS_MAX });
   const tries = stdout

@@ -3,7 +3,6 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { parse } from "yaml";
 import type { CliDeps } from "#cli/deps";
@@ -14,16 +13,16 @@ import { fileSchema } from "#config/schema";
 import { EXAMPLE_KEY } from "#feature/writers";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { SettingsPi } from "../office/settings/settings-pi.ts";
+import { ROOT, WITH_TSX } from "../support/repository.ts";
 
-const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const PAGES = [
   ...["README.md", "CONTRIBUTING.md", "SECURITY.md", "src/README.md"],
   "src/mesh/protocol/crdt/README.md",
-  ...readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
+  ...readdirSync(join(ROOT, "docs"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),
 ];
-const textOf = (page: string) => readFileSync(join(root, page), "utf8");
+const textOf = (page: string) => readFileSync(join(ROOT, page), "utf8");
 
 interface Block {
   readonly page: string;
@@ -42,7 +41,7 @@ function blocksOf(page: string): readonly Block[] {
 }
 
 test("the generated pages match the program", () => {
-  execFileSync(process.execPath, ["scripts/docs.mjs", "--check"], { cwd: root });
+  execFileSync(process.execPath, [WITH_TSX, "scripts/docs.mjs", "--check"], { cwd: ROOT });
 });
 
 const silent = { version: "", stdout: () => {}, stderr: () => {}, env: {} };
@@ -104,9 +103,9 @@ test("every command and option in the docs exists", () => {
 
 /** All that users read besides the pages: messages, the page's texts, installers and units. */
 const SHIPPED = ["src", "firmware-bridge", "deploy", "systemd"].flatMap((folder) =>
-  readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+  readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
     .map((name) => `${folder}/${name}`)
-    .filter((file) => statSync(join(root, file)).isFile() && !file.includes("node_modules")),
+    .filter((file) => statSync(join(ROOT, file)).isFile() && !file.includes("node_modules")),
 );
 /** A command inside a sentence: in quotation marks, or after a word that announces it. */
 const MENTIONED = /(?:["“`]|sudo |\b(?:run|with|execute|use):? )(watercooler [a-z][\w -]*)/g;
@@ -148,8 +147,8 @@ test("every link within the repository works", () => {
       if (/^[a-z]+:/.test(target)) continue;
       links += 1;
       const [path = "", anchor] = target.split("#");
-      const file = path === "" ? page : relative(root, join(root, dirname(page), path));
-      assert.ok(existsSync(join(root, file)), `${page}: ${target}`);
+      const file = path === "" ? page : relative(ROOT, join(ROOT, dirname(page), path));
+      assert.ok(existsSync(join(ROOT, file)), `${page}: ${target}`);
       if (anchor === undefined || !file.endsWith(".md")) continue;
       assert.ok(anchorsOf(file).has(anchor), `${page}: ${target}`);
     }
@@ -165,7 +164,7 @@ test("every source file and folder in the docs exists", () => {
     ),
   );
   for (const { page, path } of found) {
-    const exists = ENDINGS.some((ending) => existsSync(join(root, path + ending)));
+    const exists = ENDINGS.some((ending) => existsSync(join(ROOT, path + ending)));
     assert.ok(exists, `${page}: ${path}`);
   }
   assert.ok(found.length > 30, String(found.length));

@@ -7,16 +7,17 @@ import type { HistoryDocument } from "#office/history/schemas";
 import type { MeshDocument } from "#office/nodes/schemas";
 import { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
+import { WITH_TSX } from "../support/repository.ts";
 import { until } from "../support/until.ts";
 import { NEXT_KEY, NEXT_WIRE } from "./next-wire.ts";
 
-const NEXT_PROGRAM = fileURLToPath(new URL("./next-wire-node.js", import.meta.url));
+const NEXT_PROGRAM = fileURLToPath(new URL("./next-wire-node.ts", import.meta.url));
 /** How much of each node's log to print after a failure. */
 const LOG_CHARS_MAX = 1_000;
 
 /** The same node with another version of the program. */
 function withVersion({ plan }: NodeProcess, program: string): NodeProcess {
-  return new NodeProcess({ ...plan, prefix: [process.execPath, program] });
+  return new NodeProcess({ ...plan, prefix: [process.execPath, WITH_TSX, program] });
 }
 
 async function agreed(nodes: readonly NodeProcess[]): Promise<void> {

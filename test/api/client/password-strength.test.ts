@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { isStrongPassword } from "#api/client/password-strength";
 import { DEMO_OWNER } from "#demo/schemas";
+import { inRepository } from "../../support/repository.ts";
 
 const NAME = "Zbyšek Oyelaran-Quist";
-const built = (path: string) =>
-  readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
+const built = (path: string) => readFileSync(inRepository(path), "utf8");
 
 test("a password that is short or easy to guess is refused", () => {
   for (const weak of [
@@ -49,7 +49,7 @@ test("only the start of a very long password is rated", () => {
 });
 
 test("a page that is only open does not load the estimator", () => {
-  assert.doesNotMatch(built("dashboard/files.json"), /password-strength/);
+  assert.doesNotMatch(built("dist/dashboard/files.json"), /password-strength/);
 });
 
 test("any character between the letters of a weak password leaves it weak", () => {

@@ -5,12 +5,13 @@ import test from "node:test";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { sentencesOf } from "../../support/problems.ts";
 import { RealOffice } from "../../support/real-office.ts";
+import { inRepository } from "../../support/repository.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { until } from "../../support/until.ts";
 
-const UNIT = new URL("../../../../../systemd/watercooler.service", import.meta.url);
-const FAULTS = new URL("./service-fault.js", import.meta.url);
+const UNIT = inRepository("systemd/watercooler.service");
+const FAULTS = new URL("./service-fault.mjs", import.meta.url);
 const WAIT_MS_MAX = 60_000;
 
 test("a node that leaks switches its heater off, stops, and says why after the restart", async (context) => {

@@ -39,7 +39,7 @@ export class ServedNode {
     private readonly faultFile: string,
     watchdogMs: number,
   ) {
-    const fault = fileURLToPath(new URL("./service-fault.js", import.meta.url));
+    const fault = fileURLToPath(new URL("./service-fault.mjs", import.meta.url));
     const { NODE_OPTIONS = "" } = process.env;
     const journal = openSync(this.logFile, "w");
     const { dev, ino } = fstatSync(journal);

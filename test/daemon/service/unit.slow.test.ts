@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
 import { folder } from "../../support/cli-harness.ts";
+import { inRepository } from "../../support/repository.ts";
 
-const FOLDER = fileURLToPath(new URL("../../../../../systemd/", import.meta.url));
+const FOLDER = inRepository("systemd/");
 const UNIT = "watercooler.service";
 /** Out of 10. The unit of --threshold is a tenth of this. */
 const EXPOSURE_MAX = 2.0;

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Page, Request } from "playwright-core";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
+import { inRepository } from "../../support/repository.ts";
 import { until } from "../../support/until.ts";
-import { AXE, repository } from "../chromium.ts";
+import { AXE } from "../chromium.ts";
 
 const SCRIPTS = ["measure", "explore"].map((name) => `test/dashboard/layout/${name}.js`);
 const LOADING = JSON.stringify(LANGUAGE_CODES.map((code) => textsIn(code, "common")("loading")));
@@ -16,7 +16,7 @@ const AXE_FAULTS = `axe.run({ resultTypes: ["violations"] }).then(({ violations 
     nodes.map(({ html }) => "axe: " + id + " " + html.slice(0, 120))))`;
 const SETTLE_MS_MAX = 60_000;
 
-const sourceOf = (path: string) => readFileSync(join(repository(), path), "utf8");
+const sourceOf = (path: string) => readFileSync(inRepository(path), "utf8");
 
 /** A browser tab that can say what is wrong with the page that it shows. */
 export class Inspector {

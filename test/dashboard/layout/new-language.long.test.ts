@@ -14,13 +14,13 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { build } from "esbuild";
-import { repository, skip } from "../chromium.ts";
+import { inRepository, WITH_TSX } from "../../support/repository.ts";
+import { skip } from "../chromium.ts";
 import { PSEUDO_TAG, pseudoCatalogue } from "./pseudo-language.ts";
 
 const COPIED = ["src", "firmware-bridge", "test", "scripts", "package.json", "tsconfig.json"];
 const LINKED = ["node_modules", "dist/node_modules"];
-const TOUR = "dist/build/pseudo-tour.js";
+const TOUR = "test/dashboard/layout/pseudo-tour.ts";
 
 function edit(path: string, change: (text: string) => string): void {
   writeFileSync(path, change(readFileSync(path, "utf8")));
@@ -38,10 +38,10 @@ function addLanguage(copy: string): void {
   );
 }
 
-test("catalogues and one line add a language", { skip }, async (context) => {
+test("catalogues and one line add a language", { skip }, (context) => {
   const copy = mkdtempSync(join(tmpdir(), "watercooler-language-"));
   context.after(() => rmSync(copy, { recursive: true, force: true }));
-  const original = (path: string) => join(repository(), path);
+  const original = (path: string) => inRepository(path);
   for (const path of COPIED) cpSync(original(path), join(copy, path), { recursive: true });
   mkdirSync(join(copy, "dist"));
   for (const path of LINKED.filter((one) => existsSync(original(one)))) {
@@ -53,16 +53,7 @@ test("catalogues and one line add a language", { skip }, async (context) => {
     execFileSync(process.execPath, args, { cwd: copy, env, stdio: "inherit" });
 
   addLanguage(copy);
-  run("scripts/build.mjs", "--without-tests");
-  await build({
-    absWorkingDir: copy,
-    entryPoints: ["test/dashboard/layout/pseudo-tour.ts"],
-    outfile: TOUR,
-    bundle: true,
-    format: "esm",
-    platform: "node",
-    packages: "external",
-  });
+  run("scripts/build.mjs", "--low-memory");
 
-  run(TOUR, ...process.argv.slice(2));
+  run(WITH_TSX, TOUR, ...process.argv.slice(2));
 });

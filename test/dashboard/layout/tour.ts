@@ -9,8 +9,8 @@ import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import { node } from "../../support/api-fake-office.ts";
 import { AS_ADMINISTRATOR, serveFake } from "../../support/api-harness.ts";
+import { inRepository } from "../../support/repository.ts";
 import { BookedOffice, LONG_TITLE } from "../booked-office.ts";
-import { repository } from "../chromium.ts";
 import { staticDir } from "../six-rooms.ts";
 import { Inspector } from "./inspector.ts";
 import { LONG_NAMES, type OfficeState, serveOffice } from "./offices.ts";
@@ -99,7 +99,7 @@ export async function faultsOfAllPages(
 
 /** The views in the type `PageRoute`, and the two that fill a screen. */
 function routeKinds(): string[] {
-  const source = readFileSync(join(repository(), "src/dashboard/browser/route.ts"), "utf8");
+  const source = readFileSync(inRepository("src/dashboard/browser/route.ts"), "utf8");
   const unions = source.match(/(?<=readonly view:)[^;}]+/g) ?? [];
   const views = unions.flatMap((union) => union.match(/(?<=")[\w-]+(?=")/g) ?? []);
   assert.ok(views.includes("office") && views.includes("room"), "route.ts names the views");

@@ -9,6 +9,7 @@ import { offersOf } from "#firmware-bridge/mqtt/offers";
 import { MqttSensor } from "#firmware-bridge/mqtt/sensor";
 import { MqttSwitch } from "#firmware-bridge/mqtt/switch";
 import type { Found } from "#office/devices/finds";
+import { settle } from "../../support/settle.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 import {
   announceZigbee,
@@ -40,7 +41,7 @@ function rig() {
   const check = async (afterMs = SECOND_MS) => {
     nowMs += afterMs;
     due();
-    await new Promise((resolve) => setImmediate(resolve));
+    await settle();
   };
   const offers = () => [...discovery.devices.values()].flatMap((one): object[] => offersOf(one));
   /** Opens a sensor. The returned function gives all that it has said since the last call. */

@@ -4,6 +4,7 @@ import { SeededRandom } from "#base/random";
 import type { Reading } from "#base/readings/reading";
 import { type PolledDriver, PolledSensor } from "#firmware-bridge/sensors/polled-sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { settle } from "../../support/settle.ts";
 
 /** Turns of the event loop before a test counts as stuck. */
 const TURNS_MAX = 100_000;
@@ -16,10 +17,10 @@ export class Rig {
   /** Advances the time by 5 ms in each turn of the event loop, until the promise is settled. */
   async finish<T>(promise: Promise<T>): Promise<T> {
     let state: "open" | "settled" = "open";
-    const settle = () => {
+    const markSettled = () => {
       state = "settled";
     };
-    promise.then(settle, settle);
+    promise.then(markSettled, markSettled);
     await this.until(() => state === "settled");
     return promise;
   }
@@ -27,7 +28,7 @@ export class Rig {
   async until(condition: () => boolean): Promise<void> {
     for (let turn = 0; turn < TURNS_MAX; turn++) {
       if (condition()) return;
-      await new Promise((resolve) => setImmediate(resolve));
+      await settle();
       if (!condition()) this.timers.advance(5);
     }
     assert.fail("the condition was never true");

@@ -4,10 +4,9 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
 import { JsonLines, readSerialLine } from "#firmware-bridge/buses/serial/serial-line";
+import { ROOT } from "../../support/repository.ts";
 
-const ROOT = fileURLToPath(new URL("../../../../../", import.meta.url));
 const SKETCH = join(ROOT, "firmware-bridge/firmware/arduino/watercooler_box/watercooler_box.ino");
 const PYTHON = join(ROOT, "firmware-bridge/firmware/micropython");
 const FAKES = join(ROOT, "test/firmware-bridge/sensors/firmware");

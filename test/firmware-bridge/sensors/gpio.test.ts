@@ -20,6 +20,7 @@ import {
   Doorway,
 } from "#firmware-bridge/sensors/drivers/door-counter";
 import { GpioDriver } from "#firmware-bridge/sensors/drivers/gpio";
+import { WITH_TSX } from "../../support/repository.ts";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
 import { until } from "../../support/until.ts";
 import { Rig } from "./bridge-hardware-rig.ts";
@@ -347,12 +348,12 @@ test("gpiod: no gpiomon is left after the node was killed", async () => {
   const line = join(folder, "line");
   const tools = await fakeTools("1.6.3", line);
   for (const tool of ["gpiodetect", "gpioget", "gpiomon"]) await chmod(join(tools, tool), 0o755);
-  const module = new URL("../../../firmware-bridge/src/buses/gpio/gpiod.js", import.meta.url).href;
+  const module = new URL("../../../firmware-bridge/src/buses/gpio/gpiod.ts", import.meta.url).href;
   const program = `const { openGpiodLine } = await import(${JSON.stringify(module)});
     await openGpiodLine({ pin: 17 }, { level: () => {}, closed: () => {} }, "");
     setInterval(() => {}, 1000);`;
   const env = { ...process.env, PATH: `${tools}:${process.env.PATH}` };
-  const args = ["--input-type=module", "-e", program];
+  const args = [WITH_TSX, "--input-type=module", "-e", program];
   const node = spawn(process.execPath, args, { env, stdio: "ignore" });
   const pidFile = `${line}.watched`;
   const pid = () => (existsSync(pidFile) ? Number(readFileSync(pidFile, "utf8")) : 0);

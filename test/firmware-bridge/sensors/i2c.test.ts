@@ -11,6 +11,7 @@ import { Bme280Driver } from "#firmware-bridge/sensors/drivers/bme280";
 import { Scd4xDriver } from "#firmware-bridge/sensors/drivers/scd4x";
 import { Sht3xDriver } from "#firmware-bridge/sensors/drivers/sht3x";
 import { sentenceOfHealth } from "../../support/problems.ts";
+import { settle } from "../../support/settle.ts";
 import type { MemoryChip } from "../../support/stand-ins/i2c.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/stand-ins/i2c.ts";
 import { exampleRegisters, humidityOf, humidityRegisters, Rig } from "./bridge-hardware-rig.ts";
@@ -372,13 +373,13 @@ test("operations that hang leave one thread of Node free", async () => {
   const releases: (() => void)[] = [];
   const hang = () => new Promise<void>((resolve) => releases.push(resolve));
   const all = Array.from({ length: 6 }, () => budget.run(hang));
-  await new Promise((resolve) => setImmediate(resolve));
+  await settle();
   assert.equal(releases.length, BLOCKING_COUNT_MAX);
   assert.ok(BLOCKING_COUNT_MAX < LIBUV_THREADS);
   for (let at = 0; at < 6; at++) {
     releases[at]?.();
     await all[at];
-    await new Promise((resolve) => setImmediate(resolve));
+    await settle();
   }
   assert.equal(budget.busy, 0);
 });

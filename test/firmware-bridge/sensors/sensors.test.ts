@@ -12,12 +12,12 @@ import { type PushedValue, PushSensor } from "#firmware-bridge/sensors/push";
 import { createSensor } from "#firmware-bridge/sensors/sensors";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { sentenceOfHealth } from "../../support/problems.ts";
+import { settle } from "../../support/settle.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
 import { MemoryFiles } from "../../support/stand-ins/sysfs.ts";
 
 const SERIAL = { platform: "serial", path: "/dev/ttyACM0", baud: 115_200 } as const;
-const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 /** A started sensor called `box`; a push sensor unless the settings say otherwise. */
 async function make(settings: Partial<SensorConfig> = {}, files = new MemoryFiles()) {

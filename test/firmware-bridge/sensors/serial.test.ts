@@ -14,6 +14,7 @@ import {
 import { openingError } from "#firmware-bridge/buses/serial/serial-port";
 import { SerialDriver } from "#firmware-bridge/sensors/serial";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { settle } from "../../support/settle.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 
 test("a line can have 512 bytes; a longer one is skipped", () => {
@@ -83,7 +84,6 @@ const skipReasons = (logged: readonly string[]) =>
   logged.flatMap((line) => /^skipped a line .*"reason":"(.*)"/.exec(line)?.[1] ?? []);
 
 /** Runs the promises that are ready. */
-const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 test("gives readings, and logs why it skips lines", async () => {
   const { timers, device, logged, readings, driver } = rig();

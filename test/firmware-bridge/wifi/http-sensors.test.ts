@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { setImmediate as settle } from "node:timers/promises";
 import { problemSentence } from "#base/problems/sentence";
 import { airGradient } from "#firmware-bridge/wifi/airgradient";
 import { probeShelly, shellySensor } from "#firmware-bridge/wifi/shelly-sensor";
 import type { WirelessDriver } from "#firmware-bridge/wireless/wireless-sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { settle } from "../../support/settle.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { json } from "../../support/stand-ins/shelly-api.ts";

@@ -2,9 +2,10 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_pr
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { DiscoveryState, Hint } from "#mesh/discovery/discovery-port";
+import { WITH_TSX } from "../../support/repository.ts";
 import { underLoad } from "../../support/until.ts";
 
-const HOST_SCRIPT = fileURLToPath(new URL("./discovery-host.js", import.meta.url));
+const HOST_SCRIPT = fileURLToPath(new URL("./discovery-host.ts", import.meta.url));
 /** The limit for every wait. Most take less than a second. */
 export const LIMIT_MS = 20_000;
 
@@ -54,7 +55,7 @@ export class HostProcess {
   readonly child: ChildProcess;
 
   constructor(space: string, ...words: string[]) {
-    const command = ["netns", "exec", space, process.execPath, HOST_SCRIPT, ...words];
+    const command = ["netns", "exec", space, process.execPath, WITH_TSX, HOST_SCRIPT, ...words];
     this.child = spawn("ip", command, { stdio: ["pipe", "pipe", "pipe"] });
     const { stdout, stderr } = this.child;
     if (stdout !== null) {

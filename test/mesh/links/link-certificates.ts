@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { KeyObject, webcrypto } from "node:crypto";
 import { connect } from "node:tls";
-import { fileURLToPath } from "node:url";
 import { X509CertificateGenerator } from "@peculiar/x509";
 import WebSocket from "ws";
 import { type Address, splitAddress } from "#base/id";
@@ -11,10 +10,9 @@ import { silentLog } from "#base/log";
 import type { LinkIdentity } from "#mesh/links/port";
 import { WebSocketTransport } from "#mesh/links/websocket";
 import { generateKeyPem, type Identity, identityFromPem } from "#trust/keys/identity";
+import { inRepository } from "../../support/repository.ts";
 
-export const MINT = fileURLToPath(
-  new URL("../../../src/trust/keys/mint-certificate.js", import.meta.url),
-);
+export const MINT = inRepository("dist/app/mint-certificate.js");
 
 /** A key and its certificate. */
 export interface Credentials {

@@ -5,14 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
+import { WITH_TSX } from "../../support/repository.ts";
 
-const PROGRAM = fileURLToPath(new URL("./store-at-rest.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("./store-at-rest.ts", import.meta.url));
 /** Without `keep`, the process crashes within 1 s on Node 24.19 and newer. */
 const LIMIT_MS = 60_000;
 
 test("garbage collection does not crash an idle process that has used a store", () => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-collected-"));
-  const args = [PROGRAM, join(folder, "state.db")];
+  const args = [WITH_TSX, PROGRAM, join(folder, "state.db")];
   const { status, signal, stderr } = spawnSync(process.execPath, args, {
     encoding: "utf8",
     timeout: LIMIT_MS,

@@ -12,7 +12,9 @@ test("on a full or read-only disk only commits fail", {
 }, (t) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-disk-"));
   try {
-    const { full, readOnly } = JSON.parse(inOwnMounts("./store-fill-disk.js", folder));
+    const { full, readOnly } = JSON.parse(
+      inOwnMounts("test/mesh/store/store-fill-disk.ts", folder),
+    );
     t.diagnostic(readOnly.restart);
     // The script itself checks that reads work, that refused batches change nothing, and that the
     // open store accepts commits again once there is space.

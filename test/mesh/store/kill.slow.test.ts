@@ -9,9 +9,10 @@ import { fileURLToPath } from "node:url";
 import type { Log } from "#base/log";
 import { randomInt, SeededRandom } from "#base/random";
 import { openStore } from "#mesh/store/open";
+import { WITH_TSX } from "../../support/repository.ts";
 import { assertHistory, HistoryCache } from "./store-history.ts";
 
-const WRITER = fileURLToPath(new URL("./store-writer.js", import.meta.url));
+const WRITER = fileURLToPath(new URL("./store-writer.ts", import.meta.url));
 const KILLS = Number(process.env.STORE_KILLS ?? 10);
 const SEED = Number(process.env.STORE_SEED ?? Date.now() % 2 ** 31);
 /** One durable commit in five, like a mix of readings and settings. */
@@ -21,7 +22,7 @@ const ACKS_MAX = 120;
 
 /** Runs the writer, kills it, and returns the last commit that it acknowledged. */
 async function killedWriter(path: string, acks: number): Promise<number> {
-  const child = spawn(process.execPath, [WRITER, path, DURABLE_EVERY], {
+  const child = spawn(process.execPath, [WITH_TSX, WRITER, path, DURABLE_EVERY], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   let out = "";

@@ -13,7 +13,7 @@ test("a power cut loses no durable commit, and only the newest batched ones", {
 }, (t) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-power-"));
   try {
-    const output = inOwnMounts("./store-cut-card.js", folder);
+    const output = inOwnMounts("test/mesh/store/store-cut-card.ts", folder);
     const { mixed, batched } = JSON.parse(output) as Record<"mixed" | "batched", readonly Cut[]>;
     for (const cut of [...mixed, ...batched]) {
       // The script itself checks that the data is the history up to one commit.

@@ -5,12 +5,13 @@ import { fileURLToPath } from "node:url";
 import { silentLog } from "#base/log";
 import { randomInt, SeededRandom } from "#base/random";
 import { openStore } from "#mesh/store/open";
+import { WITH_TSX } from "../../support/repository.ts";
 import { assertHistory, HistoryCache } from "./store-history.ts";
 
 // Simulates power cuts while a store is written. Its disk is an ext4 image on an XFS file system,
 // which can copy a file instantly: the copy is what the disk had. Prints the findings as JSON.
 
-const WRITER = fileURLToPath(new URL("./store-writer.js", import.meta.url));
+const WRITER = fileURLToPath(new URL("./store-writer.ts", import.meta.url));
 const folder = process.argv[2] ?? "";
 const random = new SeededRandom(Number(process.env.STORE_SEED ?? Date.now() % 2 ** 31));
 const CUTS = Number(process.env.STORE_CUTS ?? 10);
@@ -60,7 +61,7 @@ function cutsOf(name: string, durableEvery: number, count: number): readonly Cut
   image(disk, "64M", ["mkfs.ext4", "-q"], join(folder, name));
   const output = join(folder, `${name}.acks`);
   writeFileSync(output, "");
-  const args = [WRITER, join(folder, name, "state.db"), String(durableEvery)];
+  const args = [WITH_TSX, WRITER, join(folder, name, "state.db"), String(durableEvery)];
   const stdio = ["ignore", openSync(output, "a"), "inherit"] as const;
   const { pid } = spawn(process.execPath, args, { stdio: [...stdio] });
   if (pid === undefined) throw new Error("the writer did not start");

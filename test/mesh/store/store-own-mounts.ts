@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
+import { inRepository, WITH_TSX } from "../../support/repository.ts";
 
 /** Why a test that mounts file systems can't run here; false if it can. */
 export function mountsMissing(...tools: string[]): string | false {
@@ -12,13 +12,13 @@ export function mountsMissing(...tools: string[]): string | false {
 }
 
 /**
- * Runs a script of this folder in its own mount namespace. When it ends in any way, the kernel
- * removes its mounts and their loop devices.
+ * Runs a script, given by its path in the repository, in its own mount namespace. When the script
+ * ends in any way, the kernel removes its mounts and their loop devices.
  */
 export function inOwnMounts(script: string, ...words: readonly string[]): string {
-  const file = fileURLToPath(new URL(script, import.meta.url));
+  const file = inRepository(script);
   const isolate = ["--mount", "--propagation", "private", "--kill-child"];
-  return execFileSync("unshare", [...isolate, process.execPath, file, ...words], {
+  return execFileSync("unshare", [...isolate, process.execPath, WITH_TSX, file, ...words], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   });

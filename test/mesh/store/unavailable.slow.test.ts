@@ -5,6 +5,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { UnavailableStore } from "#mesh/store/unavailable-store";
 import { markIn, stoppedNode, tempFolder } from "../../daemon/backup/backup-files.ts";
+import { WITH_TSX } from "../../support/repository.ts";
 
 const NOBODY = 65_534;
 
@@ -38,7 +39,7 @@ test("missing permissions are an error, and the node does not wait for them", (t
   chmodSync(folder, 0o755);
   chmodSync(data, 0o555);
   chmodSync(join(data, "state.db"), 0o444);
-  const module = new URL("../../../src/mesh/store/unavailable-store.js", import.meta.url).href;
+  const module = new URL("../../../src/mesh/store/unavailable-store.ts", import.meta.url).href;
   // Root can write in spite of the modes, so the process changes its user. It opens another file
   // first, to load all modules: the new user may not be able to read the build folder.
   const code = `
@@ -52,7 +53,7 @@ test("missing permissions are an error, and the node does not wait for them", (t
     const opened = openOrUnavailable(process.argv[2], log);
     process.stdout.write(opened.ok ? "opened" : opened.error);`;
   const files = [join(data, "state.db"), join(folder, "other.db")];
-  const args = ["--input-type=module", "-e", code, module, ...files];
+  const args = [WITH_TSX, "--input-type=module", "-e", code, module, ...files];
   const output = execFileSync(process.execPath, args, { encoding: "utf8" });
   chmodSync(data, 0o755);
   assert.match(output, /check (?:its|the folder's) owner/);

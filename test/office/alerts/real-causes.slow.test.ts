@@ -22,16 +22,6 @@ import {
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { until } from "../../support/until.ts";
 
-// A Pi loads these when it needs them, which takes real time and no virtual time.
-for (const file of [
-  "outputs/shelly",
-  "bluetooth/driver",
-  "mqtt/sensor",
-  "wireless/wireless-sensor",
-]) {
-  await import(`../../../firmware-bridge/src/${file}.js`);
-}
-
 const STEP_MS = 5 * SECOND_MS;
 const ADDRESS = "192.0.2.50";
 

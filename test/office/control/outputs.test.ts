@@ -13,6 +13,7 @@ import type { LineLevel } from "#firmware-bridge/buses/gpio/port";
 import { createOutput } from "#firmware-bridge/outputs/catalogue";
 import { Rig } from "../../firmware-bridge/sensors/bridge-hardware-rig.ts";
 import { outputConfig } from "../../support/devices.ts";
+import { WITH_TSX } from "../../support/repository.ts";
 import { until } from "../../support/until.ts";
 
 async function outputsOf(yaml: string) {
@@ -179,13 +180,13 @@ for (const version of ["1.6.3", "2.2.1"] as const) {
 for (const signal of ["SIGKILL", "SIGTERM"] as const) {
   test(`gpiod: a relay gets its safe level after ${signal} ended the node`, async () => {
     const tools = await fakeGpiod("1.6.3");
-    const module = new URL("../../../firmware-bridge/src/buses/gpio/gpiod.js", import.meta.url)
+    const module = new URL("../../../firmware-bridge/src/buses/gpio/gpiod.ts", import.meta.url)
       .href;
     const program = `const { openGpiodOutput } = await import(${JSON.stringify(module)});
       await (await openGpiodOutput({ pin: 17, safe: 0 }, "")).set(1);
       setInterval(() => {}, 1000);`;
     const env = { ...process.env, PATH: tools.path };
-    const args = ["--input-type=module", "-e", program];
+    const args = [WITH_TSX, "--input-type=module", "-e", program];
     const node = spawn(process.execPath, args, { env, stdio: "ignore" });
     try {
       await until("a high level", () => tools.level() === "1");

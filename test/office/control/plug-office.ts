@@ -7,11 +7,6 @@ import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import type { PlugModel, PlugOptions } from "../../support/stand-ins/plugs.ts";
 
-// A Pi loads these when it needs them, which takes real time and no virtual time.
-for (const driver of ["shelly", "tasmota", "mqtt"]) {
-  await import(`../../../firmware-bridge/src/outputs/${driver}.js`);
-}
-
 export const ADDRESS = "192.0.2.50";
 export const RUN_MS = 10 * MINUTE_MS;
 export const PAUSE_MS = 90 * SECOND_MS;

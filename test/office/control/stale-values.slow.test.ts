@@ -5,11 +5,6 @@ import type { OutputDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-// A Pi loads these when it needs them, which takes real time and no virtual time.
-for (const file of ["polled-sensor", "drivers/w1", "push"]) {
-  await import(`../../../firmware-bridge/src/sensors/${file}.js`);
-}
-
 const PROBE = "/sys/bus/w1/devices/28-0316a2795f3c";
 const SAFE_MS = 2 * MINUTE_MS;
 

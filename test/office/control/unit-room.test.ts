@@ -8,6 +8,7 @@ import { mqttClimate } from "#firmware-bridge/mqtt/climate";
 import { NO_RIVALS } from "#office/control/divided/missing-pis";
 import type { OutputPolicy } from "#office/control/inputs";
 import { OwnValve } from "#office/control/own-valve";
+import { settle } from "../../support/settle.ts";
 import { StandInAirConditioner } from "../../support/stand-ins/air-conditioner.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 
@@ -70,7 +71,7 @@ async function playWeek(intakeError: number, announced: object) {
         isWindowOpen: false,
       },
     });
-    await new Promise((resolve) => setImmediate(resolve));
+    await settle();
 
     if (isWorking) errors.push(Math.abs(degC - 24));
     commands[day] = (commands[day] ?? 0) + unit.commands.splice(0).length;

@@ -7,6 +7,7 @@ import { MqttValve } from "#firmware-bridge/mqtt/valve";
 import { NO_RIVALS } from "#office/control/divided/missing-pis";
 import type { OutputPolicy } from "#office/control/inputs";
 import { OwnValve } from "#office/control/own-valve";
+import { settle } from "../../support/settle.ts";
 import { StandInBroker } from "../../support/stand-ins/broker.ts";
 import { announceZigbee, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 
@@ -87,7 +88,7 @@ class Room {
       const reading = { kind: "temperature", ageMs: 0, sensor: "s", ...this.thermometer } as const;
       const now = { ...WORKING, ...this.week };
       this.control.check(policy, { readings: [reading], targets: [], thermostat: now });
-      await new Promise((resolve) => setImmediate(resolve));
+      await settle();
       this.nowMs += MINUTE_MS;
     }
   }

@@ -11,15 +11,6 @@ import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { sentencesOf } from "../../support/problems.ts";
 import { RegisterChip } from "../../support/stand-ins/i2c.ts";
 
-// A Pi loads these when it needs them, which takes real time and no virtual time.
-for (const file of [
-  "scan/scan",
-  "polled-sensor",
-  ...["w1", "bme280", "ads1115", "bh1750"].map((one) => `drivers/${one}`),
-]) {
-  await import(`../../../firmware-bridge/src/sensors/${file}.js`);
-}
-
 const PROBE = "28-0316a2795f3c";
 const folderOf = (id: string) => `/sys/bus/w1/devices/${id}`;
 const NEXT_SCAN_MS = MINUTE_MS + 5 * SECOND_MS;

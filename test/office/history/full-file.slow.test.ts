@@ -25,7 +25,7 @@ test("a file that fills in a week keeps every hour of the last four days", async
 });
 
 test("a full card keeps every hour of the last four days", { skip: mountsMissing() }, (t) => {
-  const printed = inOwnMounts(new URL("./fill-card.js", import.meta.url).href, tempFolder(t));
+  const printed = inOwnMounts("test/office/history/fill-card.ts", tempFolder(t));
   assert.deepEqual(JSON.parse(printed), { outlook: "full", failure: null });
 });
 

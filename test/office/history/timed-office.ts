@@ -5,9 +5,10 @@ import { fileURLToPath } from "node:url";
 import type { HistoryDocument } from "#office/history/schemas";
 import { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";
+import { WITH_TSX } from "../../support/repository.ts";
 import { until } from "../../support/until.ts";
 
-const PROGRAM = fileURLToPath(new URL("./timed-node.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("./timed-node.ts", import.meta.url));
 
 /** A real node on loopback with a wall clock that the test sets. */
 export class TimedNode extends NodeProcess {
@@ -16,7 +17,9 @@ export class TimedNode extends NodeProcess {
 
   async startAt(wallMs: number): Promise<void> {
     const args = [this.prepare(), String(wallMs)];
-    this.watch(fork(PROGRAM, args, { execArgv: [], stdio: ["ignore", "ignore", "pipe", "ipc"] }));
+    this.watch(
+      fork(PROGRAM, args, { execArgv: [WITH_TSX], stdio: ["ignore", "ignore", "pipe", "ipc"] }),
+    );
     await until(`${this.name} starts`, () => this.api !== undefined);
   }
 

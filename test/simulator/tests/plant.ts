@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { Worker } from "node:worker_threads";
+import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
+import { inRepository } from "../../support/repository.ts";
+import { startWorker } from "../start-worker.ts";
 import type { PlantedWork } from "./planted-worker.ts";
 
 /** A mistake in one file of `src/mesh`: `from` must occur there exactly once. */
@@ -12,12 +13,9 @@ export interface Mistake {
   readonly to: string;
 }
 
-const BUILT = new URL("../../../", import.meta.url);
-const SOURCES = new URL("../../", BUILT);
-
 /** The text of the mistake's file with the mistake in it. Throws if the file has changed. */
-export function sourceWith({ file, from, to }: Mistake): string {
-  const text = readFileSync(fileURLToPath(new URL(`src/mesh/${file}`, SOURCES)), "utf8");
+function sourceWith({ file, from, to }: Mistake): string {
+  const text = readFileSync(inRepository(`src/mesh/${file}`), "utf8");
   assert.equal(
     text.split(from).length,
     2,
@@ -31,15 +29,11 @@ export async function noticed(
   mistake: Mistake,
   { seeds = [], scenarios = [] }: Partial<Pick<PlantedWork, "seeds" | "scenarios">>,
 ): Promise<string | undefined> {
-  const path = `src/mesh/${mistake.file}`;
-  const source = transformSync(sourceWith(mistake), { loader: "ts", format: "esm" }).code.replace(
-    /((?:from|import)\s*\(?\s*"\.[^"]*)\.ts"/g,
-    '$1.js"',
-  );
-  const url = new URL(path.replace(/ts$/, "js"), BUILT).href;
-  const worker = new Worker(new URL("./planted-worker.js", import.meta.url), {
-    workerData: { url, source, seeds, scenarios } satisfies PlantedWork,
-  });
+  const { code: source } = transformSync(sourceWith(mistake), { loader: "ts", format: "esm" });
+  const url = pathToFileURL(inRepository(`src/mesh/${mistake.file}`)).href;
+  const work: PlantedWork = { url, source, seeds, scenarios };
+  const worker = startWorker(new URL("./planted-worker.ts", import.meta.url), work);
+
   return new Promise((resolve, reject) => {
     worker.once("message", resolve);
     worker.once("error", reject);

@@ -3,12 +3,13 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { randomInt, SeededRandom } from "#base/random";
+import { WITH_TSX } from "../../support/repository.ts";
 import type { Dots } from "./dots.ts";
 import type { Pi } from "./pi.ts";
 import { type Fault, type FaultKind, versionSignals } from "./plan.ts";
 import { changeVersion } from "./versions.ts";
 
-const HOSTILE = fileURLToPath(new URL("./hostile-peer.js", import.meta.url));
+const HOSTILE = fileURLToPath(new URL("./hostile-peer.ts", import.meta.url));
 const CLOCKS = ["+12y", "-6y", "+90d", "-3h", "+2h", "-20s", "+40s"];
 const LOSS_PERCENT_MIN = 5;
 const LOSS_PERCENT_SPAN = 30;
@@ -90,7 +91,7 @@ const starters: Readonly<Record<FaultKind, Starter>> = {
       office.secretFile,
       String(Math.floor(choice * 2 ** 31)),
     ];
-    const command = ["netns", "exec", host.name, process.execPath, ...words];
+    const command = ["netns", "exec", host.name, process.execPath, WITH_TSX, ...words];
     const child = spawn("ip", command, { stdio: ["ignore", "ignore", "inherit"] });
     return { end: () => ended(child) };
   },

@@ -3,10 +3,11 @@
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { WITH_TSX } from "../../support/repository.ts";
 import { growReal } from "./growth-real.ts";
 import { slope } from "./slope.ts";
 
-const WEEK = fileURLToPath(new URL("./growth-week.js", import.meta.url));
+const WEEK = fileURLToPath(new URL("./growth-week.ts", import.meta.url));
 const HELP = "npm run tool -- measure-growth [--days 7] [--hosts 3] [--minutes 10] [--json]";
 
 interface WeekLook {
@@ -29,7 +30,7 @@ const { values } = parseArgs({
 
 function week(): Promise<readonly WeekLook[]> {
   const looks: WeekLook[] = [];
-  const child = fork(WEEK, [values.days, values.hosts], { execArgv: ["--expose-gc"] });
+  const child = fork(WEEK, [values.days, values.hosts], { execArgv: [WITH_TSX, "--expose-gc"] });
   child.on("message", (look: WeekLook) => {
     looks.push(look);
     console.error(

@@ -3,10 +3,11 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { fakeTimeLibrary, type Host } from "../../support/lan.ts";
+import { WITH_TSX } from "../../support/repository.ts";
 import { fill, mountTmpfs } from "../../support/small-disks.ts";
 import type { Question, Reply } from "./agent.ts";
 
-const AGENT = fileURLToPath(new URL("./agent.js", import.meta.url));
+const AGENT = fileURLToPath(new URL("./agent.ts", import.meta.url));
 /** Much more than the mesh writes in an hour, but small enough to fill quickly. */
 const DISK_BYTES = "48M";
 const ANSWER_MS_MAX = 4_000;
@@ -62,7 +63,7 @@ export class Pi {
   }
 
   startAgent(): void {
-    const command = ["netns", "exec", this.host.name, process.execPath, AGENT];
+    const command = ["netns", "exec", this.host.name, process.execPath, WITH_TSX, AGENT];
     const env = { ...process.env, ...this.host.office.administrator.env };
     const agent = spawn("ip", command, { stdio: ["ignore", "inherit", "inherit", "ipc"], env });
     agent.on("message", (reply: Reply) => {

@@ -9,10 +9,11 @@ import { parseArgs } from "node:util";
 import { randomInt, SeededRandom } from "#base/random";
 import type { Cut } from "../../mesh/store/store-cut-card.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
+import { WITH_TSX } from "../../support/repository.ts";
 import type { Line } from "./torture-lines.ts";
 import { TortureRecord } from "./torture-record.ts";
 
-const WRITER = fileURLToPath(new URL("./torture-writer.js", import.meta.url));
+const WRITER = fileURLToPath(new URL("./torture-writer.ts", import.meta.url));
 /** Latest time for a kill: after the store is open, or after the start of the process. */
 const WRITING_MS_SPAN = 250;
 const STARTING_MS_SPAN = 400;
@@ -34,7 +35,7 @@ const random = new SeededRandom(Number(values.seed));
 
 /** Starts a writer and kills it at a random time. Returns its output. */
 async function killedWriter(path: string, first: number): Promise<readonly Line[]> {
-  const child = spawn(process.execPath, [WRITER, path, String(first)], {
+  const child = spawn(process.execPath, [WITH_TSX, WRITER, path, String(first)], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   let out = "";
@@ -86,7 +87,7 @@ function powerCuts(count: number): Readonly<Record<string, number | string>> {
   try {
     process.env.STORE_CUTS = String(count);
     process.env.STORE_SEED = values.seed;
-    const output = inOwnMounts("./store-cut-card.js", folder);
+    const output = inOwnMounts("test/mesh/store/store-cut-card.ts", folder);
     const { mixed } = JSON.parse(output) as Readonly<Record<"mixed", readonly Cut[]>>;
     const lost = mixed.map(({ acknowledged, held }) => Math.max(0, acknowledged - held));
     return {

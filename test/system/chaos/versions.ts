@@ -9,7 +9,7 @@ import type { Dots } from "./dots.ts";
 import type { Pi } from "./pi.ts";
 
 /** A program with the next wire version that writes entries of an unknown kind. */
-const LATER_PROGRAM = fileURLToPath(new URL("../next-wire-node.js", import.meta.url));
+const LATER_PROGRAM = fileURLToPath(new URL("../next-wire-node.ts", import.meta.url));
 
 /** A schema change of a newer version. The database also stores how to undo it. */
 const LATER_STEP: Step = {

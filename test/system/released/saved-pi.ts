@@ -1,12 +1,9 @@
-// The Pi whose data folder is kept for each release. Its keys belong to no real office.
-import { fileURLToPath } from "node:url";
 import type { Millis } from "#base/time/time";
 import { freePorts, NodeProcess } from "../../support/node-process.ts";
+import { inRepository } from "../../support/repository.ts";
 
 /** The folder with one data folder for each release. */
-export const RELEASES = fileURLToPath(
-  new URL("../../../../../test/system/released/fixtures", import.meta.url),
-);
+export const RELEASES = inRepository("test/system/released/fixtures");
 
 /** The variables with which the commands sign as the owner. */
 export const OWNER = {

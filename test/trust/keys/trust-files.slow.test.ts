@@ -13,15 +13,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
 import { createSecret, type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
 import { membershipPath, readMembership } from "#trust/members/membership-file";
+import { inRepository, WITH_TSX } from "../../support/repository.ts";
 
-const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-const MINT = at("../../../src/trust/keys/mint-certificate.js");
+const MINT = inRepository("dist/app/mint-certificate.js");
 const STARTERS = 6;
 
 function folder(t: TestContext): string {
@@ -55,14 +54,14 @@ test("a secret that another process created meanwhile is kept and used", (t) => 
 test("several first starts at once give one identity", async (t) => {
   const dir = folder(t);
   const source = `
-    import { loadOrCreateIdentity } from ${JSON.stringify(at("../../../src/trust/keys/identity.js"))};
+    import { loadOrCreateIdentity } from ${JSON.stringify(inRepository("src/trust/keys/identity.ts"))};
     const [dir, startMs] = process.argv.slice(1);
     while (Date.now() < Number(startMs));
     const identity = loadOrCreateIdentity(dir);
     console.log(identity.value.id);`;
   // A process starts within a second. A late one reads the existing key, which is correct too.
   const startMs = String(Date.now() + 1_000);
-  const args = ["--input-type=module", "-e", source, dir, startMs];
+  const args = [WITH_TSX, "--input-type=module", "-e", source, dir, startMs];
   const runs = await Promise.all(
     Array.from({ length: STARTERS }, () => promisify(execFile)(process.execPath, args)),
   );

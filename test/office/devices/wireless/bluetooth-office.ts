@@ -5,11 +5,6 @@ import type { ReadingDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "#test/support/memory-office";
 import { StandInAir } from "#test/support/stand-ins/radio";
 
-// A Pi loads these when it needs them, which takes real time and no virtual time.
-for (const file of ["sensors/scan/scan", "bluetooth/driver", "wireless/wireless-sensor"]) {
-  await import(`../../../../firmware-bridge/src/${file}.js`);
-}
-
 /** An office of Pis with Bluetooth radios. */
 export async function bluetoothOffice(test: TestContext, count: number, seed = 1) {
   const office = new MemoryOffice(test, { seed });

@@ -9,18 +9,20 @@ import { RESULTS } from "./reporter.mjs";
 const REPORTER = new URL("./reporter.mjs", import.meta.url).href;
 /** A process that a test left behind can keep the output open for ever. */
 const OUTPUT_MS_MAX = 2_000;
-/** The lines of output that explain why a file ended early. */
+/** The lines of output that explain why a process ended early. */
 const LAST_LINES = 12;
 
 /**
- * Runs a compiled test file in its own process, and gives each line of its output to `print`.
- * `flags` are for Node.js, and `niceness` is from 0 to 19. Returns the number of tests that
- * `passed`, the names of the `skipped` ones, the name `test` and the lines `summary` of each that
- * `failed`, and the seconds `wallS` and `cpuS`.
+ * Runs the files of a job in one process, and gives each line of its output to `print`. `flags` are
+ * for Node.js. Returns the number of tests that `passed`, the titles of the `skipped` ones, the
+ * `title` and the lines `summary` of each that `failed`, the seconds `wallS` and `cpuS`, and the
+ * milliseconds of each file in `fileMs`.
  */
-export async function runFile(path, { flags, niceness, limitMs, print }) {
+export async function runJob({ name, files, niceness = 0 }, { flags, limitMs, print }) {
   const startedMs = performance.now();
-  const child = spawn(process.execPath, [...flags, `--test-reporter=${REPORTER}`, path], {
+  const preloads = files.slice(0, -1).map((file) => `--import=./${file}`);
+  const args = [...flags, ...preloads, `--test-reporter=${REPORTER}`, files.at(-1)];
+  const child = spawn(process.execPath, args, {
     stdio: ["ignore", "pipe", "pipe"],
   });
   killAfter(child, limitMs);
@@ -41,10 +43,11 @@ export async function runFile(path, { flags, niceness, limitMs, print }) {
   const wallS = (performance.now() - startedMs) / 1_000;
   await Promise.race([closed, sleep(OUTPUT_MS_MAX)]);
 
-  const { passed = 0, failed = [], skipped = [], cpuS = 0 } = results ?? {};
-  if (child.killed) failed.push({ test: `no end after ${limitMs / 1_000} s`, summary: last });
+  const { passed = 0, failed = [], skipped = [], cpuS = 0, fileMs = {} } = results ?? {};
+  if (child.killed)
+    failed.push({ title: `${name}: no end after ${limitMs / 1_000} s`, summary: last });
   else if (failed.length === 0 && (code !== 0 || results === undefined)) {
-    failed.push({ test: `an unexpected end (${code ?? signal})`, summary: last });
+    failed.push({ title: `${name}: an unexpected end (${code ?? signal})`, summary: last });
   }
-  return { passed, failed, skipped, wallS, cpuS };
+  return { passed, failed, skipped, wallS, cpuS, fileMs };
 }

@@ -4,14 +4,6 @@ import type { SimPlan } from "../random-plan.ts";
 import { randomPlan } from "../random-plan.ts";
 import { planRandom, type RunResult } from "../run-plan.ts";
 import { shrink } from "../shrink.ts";
-import { NODE_MISTAKES } from "./node-mistakes.ts";
-import { OVERLAY_MISTAKES } from "./overlay-mistakes.ts";
-import { sourceWith } from "./plant.ts";
-
-// breakages.long.test.ts checks that the simulator notices each of them.
-for (const { name, ...mistake } of [...OVERLAY_MISTAKES, ...NODE_MISTAKES]) {
-  test(`a planted mistake still fits the source: ${name}`, () => void sourceWith(mistake));
-}
 
 test("a failure is reduced to the faults that cause it", () => {
   const full = randomPlan(planRandom(3), 3);
