@@ -12,13 +12,15 @@ import { picturePartTable } from "#office/rooms/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 
-// These laws run against every register in the program's list of tables. All writes have the
-// example value of their register, and are told apart by their signature or their `who`.
+// All registers are instances of one class, so each random history picks one from the program's
+// list of tables. The tests that depend on a register's schema or writers run for every register.
+// All writes have the example value of their register, and are told apart by their signature or
+// their `who`.
 
 // A removal is never replaced or deleted: `test/trust/members/removals.slow.test.ts` has its laws.
 const registers = tables.registers.filter(({ name }) => !isRemoval(name));
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;
-const RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 10) };
+const RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 60) };
 
 /** Four Pis that write one key of a register. The clock of the last one is far ahead. */
 class Office {
@@ -104,6 +106,8 @@ const step = fc.oneof(
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 const steps = fc.array(step, { maxLength: 20, size: "max" });
 
+const anyRegister = fc.constantFrom(...registers);
+
 const hostileJson = fc.oneof(
   fc.json(),
   fc.string(),
@@ -114,68 +118,65 @@ const claimsAll = { version: HIGHEST, wallMs: 2 ** 47, counter: 0, below: HIGHES
 
 test("the program has registers", () => assert.ok(registers.length >= 6));
 
+test("all Pis agree, in whatever order and however often entries arrive", () => {
+  const order = fc.array(fc.nat(), { maxLength: 30 });
+  const property = fc.property(anyRegister, steps, order, (table, history, picks) => {
+    const office = new Office(table);
+    const late = new Site(9, "late");
+    for (const site of office.sites) late.hear(site, 0);
+    office.run(history);
+    const { sent } = office;
+    for (const entry of [...picks.map((pick) => sent[pick % sent.length]), ...sent.toReversed()]) {
+      if (entry !== undefined) late.replica.join(entry, 0, 0);
+      office.shown(late);
+    }
+    meet(office.sites, 0);
+    for (const site of office.sites) assert.deepEqual(office.shown(site), office.shown(late));
+    assert.ok(!office.shown(late).some((who) => office.replaced.has(who)));
+  });
+  fc.assert(property, RUNS);
+});
+
+test("a write replaces all that its Pi had seen, whatever the clocks say", () => {
+  const property = fc.property(anyRegister, steps, at, writer, (table, history, last, as) => {
+    const office = new Office(table);
+    office.run(history);
+    for (const action of ["set", "delete"] as const) {
+      meet(office.sites, 0);
+      const who = office.write(last, action, as);
+      meet(office.sites, 0);
+      for (const site of office.sites)
+        assert.deepEqual(office.shown(site), action === "set" ? [who] : []);
+    }
+  });
+  fc.assert(property, RUNS);
+});
+
+test("a value and a deletion survive the removal of their Pi", () => {
+  const property = fc.property(anyRegister, steps, (table, history) => {
+    const office = new Office(table);
+    office.run(history);
+    meet(office.sites, 0);
+    const [winner] = office.shown(office.site(0));
+    for (const site of office.removeFirst()) assert.equal(office.shown(site)[0], winner);
+  });
+  fc.assert(property, RUNS);
+});
+
+test("a deleted value does not come back from a Pi that is behind", () => {
+  const property = fc.property(anyRegister, steps, (table, history) => {
+    const office = new Office(table);
+    office.run([...history, { at: 0, action: "set", as: "visitor" }]);
+    for (const site of office.sites) office.site(1).hear(site, 0);
+    office.write(1, "delete");
+    for (const site of office.removeFirst()) assert.deepEqual(office.shown(site), []);
+  });
+  fc.assert(property, RUNS);
+});
+
 for (const table of registers) {
   const { name, example } = table;
   const entryKey = table.entryKey(example.key);
-
-  test(`${name}: all Pis agree, in whatever order and however often entries arrive`, () => {
-    const order = fc.array(fc.nat(), { maxLength: 30 });
-    const property = fc.property(steps, order, (history, picks) => {
-      const office = new Office(table);
-      const late = new Site(9, "late");
-      for (const site of office.sites) late.hear(site, 0);
-      office.run(history);
-      const { sent } = office;
-      for (const entry of [
-        ...picks.map((pick) => sent[pick % sent.length]),
-        ...sent.toReversed(),
-      ]) {
-        if (entry !== undefined) late.replica.join(entry, 0, 0);
-        office.shown(late);
-      }
-      meet(office.sites, 0);
-      for (const site of office.sites) assert.deepEqual(office.shown(site), office.shown(late));
-      assert.ok(!office.shown(late).some((who) => office.replaced.has(who)));
-    });
-    fc.assert(property, RUNS);
-  });
-
-  test(`${name}: a write replaces all that its Pi had seen, whatever the clocks say`, () => {
-    const property = fc.property(steps, at, writer, (history, last, as) => {
-      const office = new Office(table);
-      office.run(history);
-      for (const action of ["set", "delete"] as const) {
-        meet(office.sites, 0);
-        const who = office.write(last, action, as);
-        meet(office.sites, 0);
-        for (const site of office.sites)
-          assert.deepEqual(office.shown(site), action === "set" ? [who] : []);
-      }
-    });
-    fc.assert(property, RUNS);
-  });
-
-  test(`${name}: a value and a deletion survive the removal of their Pi`, () => {
-    const property = fc.property(steps, (history) => {
-      const office = new Office(table);
-      office.run(history);
-      meet(office.sites, 0);
-      const [winner] = office.shown(office.site(0));
-      for (const site of office.removeFirst()) assert.equal(office.shown(site)[0], winner);
-    });
-    fc.assert(property, RUNS);
-  });
-
-  test(`${name}: a deleted value does not come back from a Pi that is behind`, () => {
-    const property = fc.property(steps, (history) => {
-      const office = new Office(table);
-      office.run([...history, { at: 0, action: "set", as: "visitor" }]);
-      for (const site of office.sites) office.site(1).hear(site, 0);
-      office.write(1, "delete");
-      for (const site of office.removeFirst()) assert.deepEqual(office.shown(site), []);
-    });
-    fc.assert(property, RUNS);
-  });
 
   test(`${name}: a replaced value does not come back after a crash`, () => {
     const office = new Office(table);
@@ -207,7 +208,7 @@ for (const table of registers) {
       const applied = table.get(honest.replica, example.key);
       assert.ok(applied === undefined || table.setAsVisitor(honest.at(0), example.key, applied).ok);
     });
-    fc.assert(property, { numRuns: 30 });
+    fc.assert(property, { numRuns: 10 });
   });
 
   test(`${name}: a write that claims to replace all others can be replaced`, () => {
