@@ -2,13 +2,12 @@ import { existsSync, readFileSync } from "node:fs";
 import SQLite, { type Database } from "better-sqlite3";
 import { headerVersion, repairWriteVersion } from "./header.ts";
 import {
-  DOWNGRADES_TABLE,
-  downgrade,
   migrate,
   repairVersion,
   STATE_STEPS,
   type Step,
   schemaVersion,
+  VERSIONS_TABLE,
 } from "./migrations.ts";
 import { pin, readPragma, setPragma } from "./pin.ts";
 import { Rows } from "./rows.ts";
@@ -35,8 +34,6 @@ const BUSY_MS_MAX = 2_000;
 export interface StoreConnection {
   readonly db: Database;
   readonly rows: Rows;
-  /** The newer schema it was converted from, if any. */
-  readonly downgradedFrom: number | undefined;
   /** The wrong schema number that was corrected, if any. */
   readonly repairedFrom: number | undefined;
 }
@@ -56,8 +53,8 @@ export function connect(
   age: "new" | "old",
   steps: readonly Step[] = STATE_STEPS,
 ): StoreConnection {
-  // A database of the next version may contain SQL to convert it back.
-  if (age === "old" && hasDowngrades(path)) refuseNewer(headerVersion(path), steps.length + 1);
+  // Checked before SQLite opens the file, because that would already write to it.
+  if (age === "old" && wasMigrated(path)) refuseNewer(headerVersion(path), steps.length);
   repairWriteVersion(path);
   const db = pin(new SQLite(path, { timeout: BUSY_MS_MAX, fileMustExist: true }));
   try {
@@ -65,11 +62,11 @@ export function connect(
     check(db);
     const stored = schemaVersion(db);
     const version = repairVersion(db);
-    const downgradedFrom = updateSchema(db, version, steps);
+    updateSchema(db, version, steps);
     const rows = new Rows(db);
     const damage = rows.damage();
     if (damage !== undefined) throw new Damage(damage);
-    return { db, rows, downgradedFrom, repairedFrom: stored === version ? undefined : stored };
+    return { db, rows, repairedFrom: stored === version ? undefined : stored };
   } catch (error) {
     db.close();
     throw error;
@@ -103,26 +100,21 @@ function check(db: Database): void {
   if (result !== "ok") throw new Damage(String(result).replaceAll("\n", " "));
 }
 
-/** Returns the newer version it was converted from, if any. */
-function updateSchema(db: Database, version: number, steps: readonly Step[]): number | undefined {
-  if (version === steps.length) return undefined;
-  const isNewer = version > steps.length;
-  if (isNewer) {
-    refuseNewer(version, steps.length + 1);
-    const isIntact = () => new Rows(db).damage() === undefined;
-    if (!downgrade(db, isIntact)) refuseNewer(version, steps.length);
-  } else migrate(db, steps);
+function updateSchema(db: Database, version: number, steps: readonly Step[]): void {
+  if (version === steps.length) return;
+
+  refuseNewer(version, steps.length);
+  migrate(db, steps);
   // So that `headerVersion` can read the version from the file without its log.
   setPragma(db, "wal_checkpoint(TRUNCATE)");
-  return isNewer ? version : undefined;
 }
 
 function refuseNewer(version: number, highest: number): void {
   if (version > highest) throw new NewerSchema(`schema ${version}`);
 }
 
-/** Whether a newer version wrote the file. Otherwise, a newer schema number is a flipped bit. */
-function hasDowngrades(path: string): boolean {
+/** Whether the file had a second step. Otherwise, a higher schema number is a flipped bit. */
+function wasMigrated(path: string): boolean {
   const files = [path, `${path}-wal`].filter((one) => existsSync(one));
-  return files.some((one) => readFileSync(one).includes(DOWNGRADES_TABLE));
+  return files.some((one) => readFileSync(one).includes(VERSIONS_TABLE));
 }

@@ -1,18 +1,14 @@
-import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
-import { codeOf } from "./failure.ts";
 import { pin, readPragma, setPragma } from "./pin.ts";
 
 /**
- * SQL that changes one schema version to the next, and back. Never change a released step.
+ * SQL that takes a database from one schema version to the next. Never change a released step.
  *
- * `down` must leave every row as the older version would have written it, including checksums. Data
- * that only the newer version knows may be lost.
+ * There is no way back: a release refuses a database with more steps than it knows. Before you add
+ * a step, read "Changing a database schema" in docs/internals/updates.md, so that the updater can
+ * still roll back.
  */
-export interface Step {
-  readonly up: string;
-  readonly down: string;
-}
+export type Step = string;
 
 /**
  * The schema of the store, one step per version.
@@ -28,8 +24,7 @@ export interface Step {
  * - No table has a separate index, because neither check would notice a damaged one.
  */
 export const STATE_STEPS: readonly Step[] = [
-  {
-    up: `CREATE TABLE origins (
+  `CREATE TABLE origins (
      origin TEXT PRIMARY KEY, number INTEGER NOT NULL, coverage TEXT NOT NULL, sum INTEGER NOT NULL
    ) STRICT, WITHOUT ROWID;
    CREATE TABLE entries (
@@ -42,20 +37,15 @@ export const STATE_STEPS: readonly Step[] = [
    ) STRICT, WITHOUT ROWID;
    CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL, sum INTEGER NOT NULL)
      STRICT, WITHOUT ROWID;`,
-    // There is no older version.
-    down: "",
-  },
 ];
 
 export const SCHEMA_VERSION = STATE_STEPS.length;
 
-/** In this table, each version stores the SQL that converts the database back. */
-export const DOWNGRADES_TABLE = "ways_back";
-const CREATE_DOWNGRADES = `CREATE TABLE IF NOT EXISTS ${DOWNGRADES_TABLE} (
-  version INTEGER PRIMARY KEY, sql TEXT NOT NULL, sum INTEGER NOT NULL
-) WITHOUT ROWID`;
-/** Statements that can affect other files or settings. */
-const FORBIDDEN = /\b(?:attach|detach|vacuum|pragma|load_extension)\b/i;
+/**
+ * Every step after the first records its version in this table. That tells a database of a newer
+ * release from one with a flipped bit in the schema number of its header.
+ */
+export const VERSIONS_TABLE = "schema_versions";
 
 /**
  * Columns for a SELECT, from names with commas. Without "AS", a row takes its names from the schema
@@ -83,60 +73,25 @@ export function repairVersion(db: Database): number {
 function versionOfTables(db: Database): number {
   const named = pin(db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'")).all();
   if (named.length === 0) return 0;
-  if (!named.some((row) => (row as { name: string }).name === DOWNGRADES_TABLE)) return 1;
-  const newest = pin(db.prepare(`SELECT max(version) AS version FROM ${DOWNGRADES_TABLE}`)).get();
+  if (!named.some((row) => (row as { name: string }).name === VERSIONS_TABLE)) return 1;
+  const newest = pin(db.prepare(`SELECT max(version) AS version FROM ${VERSIONS_TABLE}`)).get();
   return (newest as { version: number | null }).version ?? 1;
 }
 
 /** Updates a database of an older version. Each step is one transaction. */
 export function migrate(db: Database, steps: readonly Step[]): void {
-  for (const [at, { up, down }] of steps.entries()) {
+  for (const [at, step] of steps.entries()) {
     if (at < schemaVersion(db)) continue;
+
     db.transaction(() => {
-      db.exec(up);
-      if (at > 0) saveDowngrade(db, at + 1, down);
+      db.exec(step);
+      if (at > 0) recordVersion(db, at + 1);
       setPragma(db, `user_version = ${at + 1}`);
     })();
   }
 }
 
-/**
- * Converts a database of the next version back to this one, with the SQL stored in it. Returns
- * false and changes nothing if that is impossible, or if `isIntact` refuses the result.
- */
-export function downgrade(db: Database, isIntact: () => boolean): boolean {
-  const version = schemaVersion(db);
-  try {
-    db.transaction(() => {
-      const sql = savedDowngrade(db, version);
-      if (sql === undefined || FORBIDDEN.test(sql))
-        throw new Error("no usable SQL to convert back");
-      db.exec(sql);
-      pin(db.prepare("DELETE FROM ways_back WHERE version = ?")).run(version);
-      setPragma(db, `user_version = ${version - 1}`);
-      if (!isIntact()) throw new Error("the converted database is damaged");
-    })();
-    return true;
-  } catch (error) {
-    // A problem of the disk, not of the database.
-    if (/^SQLITE_(FULL|IOERR|READONLY|NOMEM)/.test(codeOf(error))) throw error;
-    return false;
-  }
-}
-
-function saveDowngrade(db: Database, version: number, sql: string): void {
-  db.exec(CREATE_DOWNGRADES);
-  const insert = pin(db.prepare("INSERT OR REPLACE INTO ways_back VALUES (?, ?, ?)"));
-  insert.run(version, sql, sumOf(version, sql));
-}
-
-function savedDowngrade(db: Database, version: number): string | undefined {
-  type Row = { readonly sql: string; readonly sum: number };
-  const find = db.prepare<[number], Row>("SELECT sql, sum FROM ways_back WHERE version = ?");
-  const row = pin(find).get(version);
-  return row !== undefined && row.sum === sumOf(version, row.sql) ? row.sql : undefined;
-}
-
-function sumOf(version: number, sql: string): number {
-  return crc32(JSON.stringify([version, sql]));
+function recordVersion(db: Database, version: number): void {
+  db.exec(`CREATE TABLE IF NOT EXISTS ${VERSIONS_TABLE} (version INTEGER PRIMARY KEY) STRICT`);
+  pin(db.prepare(`INSERT OR REPLACE INTO ${VERSIONS_TABLE} VALUES (?)`)).run(version);
 }

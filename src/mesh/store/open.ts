@@ -61,18 +61,10 @@ function openOrCreate(path: string, log: Log) {
     if (bytes === undefined) throw new Damage("its log exists, but the database does not");
     if (bytes === 0) throw new Damage("the file is empty");
     const connection = connect(path, "old");
-    const { downgradedFrom, repairedFrom } = connection;
+    const { repairedFrom } = connection;
     if (repairedFrom !== undefined) {
       const fields = { schema: repairedFrom };
       log.write("error", "the store's schema number was damaged: corrected it", fields);
-    }
-    if (downgradedFrom !== undefined) {
-      const fields = { schema: downgradedFrom };
-      log.write(
-        "warn",
-        "a newer version wrote the store: converted it back to this version",
-        fields,
-      );
     }
     return { connection, movedAside: undefined };
   } catch (error) {

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import type { Millis } from "#base/time/time";
-import { downgrade, migrate, named, repairVersion, type Step } from "#mesh/store/migrations";
+import { migrate, named, repairVersion, type Step } from "#mesh/store/migrations";
 import { pin } from "#mesh/store/pin";
 import type { DayRow, HistoryBatch, Seal, SegmentHead, SegmentId, TierSize } from "./file-port.ts";
 import type { SeriesName } from "./segment.ts";
@@ -12,8 +12,7 @@ import { PLANS, REPORT_DAYS, TIERS } from "./tiers.ts";
  * index finds them by span. Each segment contains its identity, so a damaged index is noticed.
  */
 const HISTORY_STEPS: readonly Step[] = [
-  {
-    up: `
+  `
   CREATE TABLE series (
     number INTEGER PRIMARY KEY, origin TEXT NOT NULL, sensor TEXT NOT NULL, kind TEXT NOT NULL,
     room TEXT NOT NULL
@@ -27,8 +26,6 @@ const HISTORY_STEPS: readonly Step[] = [
   CREATE TABLE days (start_ms INTEGER PRIMARY KEY, hash BLOB NOT NULL, body BLOB NOT NULL);
   CREATE TABLE deleted (id INTEGER PRIMARY KEY, tier INTEGER NOT NULL, start_ms INTEGER NOT NULL);
   CREATE INDEX early ON segments (tier, series, start_ms) WHERE sealed = 2;`,
-    down: "",
-  },
 ];
 
 /** The values of the column `sealed`. */
@@ -64,11 +61,8 @@ interface SeriesRow extends SeriesName {
 
 /** Creates or migrates the tables. `newer`: a later version of Watercooler wrote the file. */
 export function prepareHistory(db: Database, steps = HISTORY_STEPS): "ready" | "newer" {
-  const version = repairVersion(db);
-  const isIntact = () => pin(prepareStatements(db)) !== undefined;
-  if (version > steps.length) {
-    return version === steps.length + 1 && downgrade(db, isIntact) ? "ready" : "newer";
-  }
+  if (repairVersion(db) > steps.length) return "newer";
+
   migrate(db, steps);
   return "ready";
 }
