@@ -66,7 +66,6 @@ export function isValve(platform: string): boolean {
   return platform === "mqtt_valve";
 }
 
-/** These are platforms of their own, because a Pi of 0.3.0 would heat with any `mqtt_valve`. */
 export function isAirConditioner(platform: string): boolean {
   return platform === "mqtt_climate" || platform === "esphome_climate";
 }

@@ -344,11 +344,7 @@ async function leave(session: Session, departure: Departure) {
   const endedLinks = linksIn(hers).filter((link) => !isKept(link));
   const writing = await writingLinks(session, [...links, ...endedLinks]);
   const writers = writing.map(({ key }) => key);
-  const held = await holdBack(holding, writers).catch((error) => {
-    // A Pi of 0.3.0 lets only the owner hold a link back.
-    if (statusOf(error) === 403) return holding;
-    throw error;
-  });
+  const held = await holdBack(holding, writers);
   const ofLinks = await setBy(session, writing);
 
   // A Pi needs the row of its code. The revocation comes first, so that no code is open meanwhile.

@@ -5,17 +5,12 @@ import type { Fault } from "#base/problems/fault";
 import { spoilsValues } from "#base/problems/problem-types";
 import { rendezvous } from "#base/rendezvous";
 import { type DeviceConfig, parseDevice } from "#firmware-bridge/catalogue";
-import {
-  isAirConditioner,
-  OUTPUT_PLATFORMS,
-  type OutputPlatform,
-} from "#firmware-bridge/outputs/catalogue";
+import { OUTPUT_PLATFORMS, type OutputPlatform } from "#firmware-bridge/outputs/catalogue";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { faultOfRecord } from "../nodes/fault-record.ts";
-import { nodeTable } from "../nodes/tables.ts";
 import { deviceOfSensor } from "./changes.ts";
 import { allFinds, type Find, idOfFind, usedBy } from "./finds.ts";
 import type { DeviceSettings } from "./schemas.ts";
@@ -177,18 +172,11 @@ export function reportingPis(
   const listeners = near?.filter((pi) => working.has(pi)).slice(0, LISTENERS_MAX);
   if (listeners?.length) return listeners;
 
-  const isUnit = device.role === "output" && isAirConditioner(device.config.platform);
-  const hasDriver = (pi: NodeId) => !isUnit || !pisWithoutUnits(replica).includes(pi);
-  if (working.has(device.pi) && hasDriver(device.pi)) return [device.pi];
-  const pis = reach ? byWeight(device, [...working].filter(hasDriver), replica) : [];
+  if (working.has(device.pi)) return [device.pi];
+  const pis = reach ? byWeight(device, [...working], replica) : [];
   const reaching = pis.filter((pi) => unreachedTable.get(replica, pi, device.id) === undefined);
   return (reaching.length > 0 ? reaching : pis).slice(0, 1);
 }
-
-/** The Pis that are too old to drive an air conditioner. */
-export const pisWithoutUnits = ofTables([nodeTable], (replica) =>
-  nodeTable.rows(replica).flatMap(({ origin, value }) => (value.drivesUnits ? [] : origin)),
-);
 
 /** Without these, each lost Pi and each edit would hash all devices again. */
 const weightsOf = oncePer((_: Device) => new Map<NodeId, number>());

@@ -16,7 +16,6 @@ import {
   hearingPis,
   listeningPis,
   officeDevices,
-  pisWithoutUnits,
   pushedPis,
   reportingPis,
 } from "./devices.ts";
@@ -119,13 +118,7 @@ export class Devices implements Service {
     const pis = this.workingPis();
     const offline = offlineNodes(replica, self, clock.monotonicMs());
     const working = [...pis].join();
-    const more = [
-      hearingPis(replica),
-      pushedPis(replica),
-      frequentRows(replica),
-      offline.join(),
-      pisWithoutUnits(replica).join(),
-    ];
+    const more = [hearingPis(replica), pushedPis(replica), frequentRows(replica), offline.join()];
     const isSame = all === this.basis?.all && working === this.basis.working;
     if (isSame && more.every((one, at) => one === this.basis?.more[at])) return;
 

@@ -33,6 +33,7 @@ const UNSEARCHED = [
   ["ready", "starting"],
   ["public", "public"],
   ["off", "off"],
+  ["unreadable", "unreadable"],
 ] as const;
 
 /** Which subnets the Pis can see at one moment, as this Pi knows it. */
@@ -85,10 +86,6 @@ export class Coverage {
     const common = { subnet, partly: !isSweptWhole(subnet), pis: members.map(nameOf).sort() };
 
     const working = this.working(subnet);
-    if (working.length > 0 && working.every(({ unreadable }) => unreadable === 1)) {
-      return [{ ...common, state: "unreadable", searched_by: null }];
-    }
-
     const searchers = working.filter(({ role }) => role === "searching");
     if (searchers.length === 0) {
       const found = UNSEARCHED.find(([role]) => working.some((one) => one.role === role));

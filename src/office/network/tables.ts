@@ -68,16 +68,16 @@ const subnetRecord = record({
   /**
    * "left": the Pi has no address there now. "off", "public": it may not search. "ready": it would.
    * "deaf": it searched, and nothing answered, not even the router.
+   * "unreadable": it can't read its neighbour table.
    */
-  role: oneOf(1, ["left", "off", "public", "ready", "searching", "deaf"] as const),
+  role: oneOf(1, ["left", "off", "public", "ready", "searching", "deaf", "unreadable"] as const),
   ip: optional(text(2, IP_BYTES_MAX)),
   macs: many(text(3, MAC_BYTES), PI_MACS_MAX),
   wired: optional(uint(4, 1)),
   routerMac: optional(text(5, MAC_BYTES)),
   /** The first sweep has asked all addresses before this one, counted from the subnet's first. */
   sweptUpTo: uint(6),
-  /** The Pi can't read its neighbour table. Its role is then "off", which 0.3.0 understands. */
-  unreadable: optional(uint(7, 1)),
+  // Don't reuse the field number 7: saved rows may still have it.
 });
 export type SubnetRecord = Parameters<typeof subnetRecord.encode>[0];
 

@@ -84,7 +84,7 @@ export class SelfPublisher implements Service {
     const text = JSON.stringify(about);
     if (text === this.writtenNode) return;
     this.writtenNode = text;
-    nodeTable.set(this.context, ONLY, { ...about, drivesUnits: 1 });
+    nodeTable.set(this.context, ONLY, about);
   }
 
   private lookSoon(): void {

@@ -21,8 +21,7 @@ export const nodeTable = ownTable({
     version: text(3, 32),
     addresses: many(text(4, ADDRESS_BYTES_MAX), 16),
     api: many(text(5, ADDRESS_BYTES_MAX), 16),
-    /** 1: it has the drivers for air conditioners. Version 0.3.0 lacks them. */
-    drivesUnits: optional(uint(6, 1)),
+    // Don't reuse the field number 6: saved rows may still have it.
   }),
   lists,
 });

@@ -23,7 +23,7 @@ const runs = v.pipe(
 const savedRoom = v.object({
   runs,
   wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
-  temperatures: v.optional(v.pipe(v.array(temperaturePartSchema), v.maxLength(2))),
+  temperatures: v.pipe(v.array(temperaturePartSchema), v.maxLength(2)),
   /** A hash of the terms that it was computed with. */
   terms: v.string(),
 });

@@ -41,7 +41,7 @@ const EXPECTED: Partial<Record<Kind, number>> = {
   temperature: KNOWN.temperature,
 };
 
-const EMPTY_DAY: RoomDay = { runs: [], wh: [] };
+const EMPTY_DAY: RoomDay = { runs: [], wh: [], temperatures: [] };
 
 /** A room under its present name and floor, with the `KNOWN` flags that it should have had. */
 type Room = Pick<RoomView, "room" | "name" | "floor" | "building"> & { expected: number };

@@ -41,8 +41,7 @@ export interface RoomDay {
   readonly runs: readonly (readonly [end: number, flags: number])[];
   /** Watt-hours in each quarter of an hour. Empty without a meter. */
   readonly wh: readonly number[];
-  /** Missing in a day that version 0.3.0 has summed up. */
-  readonly temperatures?: readonly TemperaturePart[] | undefined;
+  readonly temperatures: readonly TemperaturePart[];
 }
 
 /** Days begin at a full quarter of an hour in all time zones. */

@@ -52,8 +52,6 @@ export class Tally {
   private readonly known = new Uint32Array(WEEK_DAYS * DAY_HOURS);
   private wh = 0;
   private readonly temperatures: TemperaturePart[] = [];
-  /** A day was saved without its temperatures. Those of the other days alone would mislead. */
-  private lacksTemperatures = false;
 
   add({ runs, wh, temperatures }: RoomDay, { from, to, hour, working }: DaySlice): void {
     let run = runs.findIndex(([end]) => end > from);
@@ -63,13 +61,12 @@ export class Tally {
       this.byFlags.set(flags | working, (this.byFlags.get(flags | working) ?? 0) + minutes);
       if (flags & WAS.used) this.used[hour] = (this.used[hour] ?? 0) + minutes;
       if (flags & KNOWN.use) this.known[hour] = (this.known[hour] ?? 0) + minutes;
-      if (flags & KNOWN.temperature && !temperatures) this.lacksTemperatures = true;
       minute += minutes;
     }
     // A quarter belongs to the slice in which it begins.
     for (let at = Math.ceil(from / QUARTER_MINUTES); at < to / QUARTER_MINUTES; at++)
       this.wh += wh[at] ?? 0;
-    for (const part of temperatures ?? [])
+    for (const part of temperatures)
       if (part.from >= from && part.from < to) this.temperatures.push(part);
   }
 
@@ -102,7 +99,6 @@ export class Tally {
     const inUse = (hour: number) => shareOf(inHour("used", hour), inHour("known", hour));
     const measured = Object.values(KNOWN).reduce((total, flag) => total + minutes(flag), 0);
     const expected = sum((one) => one.sensors * one.minutes());
-    const isPartial = tallies.some((one) => one.lacksTemperatures);
     return {
       data: shareOf(measured, expected),
       working_h: working(0, 0) ?? 0,
@@ -118,7 +114,7 @@ export class Tally {
       energy_kwh: minutes(KNOWN.energy) > 0 ? +(sum(({ wh }) => wh) / 1_000).toFixed(2) : null,
       booked_h: hours(WAS.booked, KNOWN.booked),
       booked_empty_h: hours(WAS.booked | WAS.empty, KNOWN.booked | KNOWN.use),
-      ...temperatureFigures(isPartial ? [] : tallies.flatMap((one) => one.temperatures)),
+      ...temperatureFigures(tallies.flatMap((one) => one.temperatures)),
       heat_map: Array.from({ length: WEEK_DAYS }, (_, day) =>
         Array.from({ length: DAY_HOURS }, (_, hour) => inUse(day * DAY_HOURS + hour)),
       ),

@@ -175,7 +175,7 @@ export class Thermostats {
       ...settings,
       mode,
       usual,
-      // A Pi of 0.3.0 can't check a receipt with this field, so it is there only where it counts.
+      // Only the mode auto can have two aims. In the mode cool, `usual` is the one for cooling.
       usualCooling: mode === "auto" && cooling > heating ? cooling : undefined,
       frost: equipment.heating.length > 0 ? frost : undefined,
     };

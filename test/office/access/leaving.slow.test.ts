@@ -15,7 +15,6 @@ import {
 } from "#api/client/leaving";
 import { deletesLink, fetchContactWarning } from "#api/client/out-of-contact";
 import { linkRevocation } from "#base/change";
-import { Refused } from "#feature/operation";
 import { administrator, linkTable, listedAdministrators } from "#feature/writers";
 import { SHARES } from "#mesh/protocol/replica/origin-limits";
 import { encodeSigned } from "#mesh/tables/register-write";
@@ -141,15 +140,6 @@ const LINK_MS = 60_000;
 const asOwner = (pi: MemoryPi, name: string, key = newKey()) =>
   nameOwner(sessionOf(recovery, pi), sessionOf(key, pi), name);
 
-/** A Pi of 0.3.0 refuses every hold of somebody who is not the owner. */
-function withoutHolds(session: Session): Session {
-  const send: Session["send"] = (method, path, body) =>
-    path === "/v1/changes/hold"
-      ? Promise.reject(new Refused(403, ""))
-      : session.send(method, path, body);
-  return { ...session, send };
-}
-
 const WAYS: Readonly<Record<string, Way>> = {
   "a link is revoked while it is in use": {
     maker: dora,
@@ -158,11 +148,6 @@ const WAYS: Readonly<Record<string, Way>> = {
       const resist = () => assert.rejects(change(sessionOf(staff, lab), [target(28)]));
       return removeLink(disturbed(sessionOf(cleo, lab), resist), staff.id);
     },
-  },
-  "a link is revoked through an older Pi": {
-    maker: dora,
-    ends: ["link"],
-    leave: ({ hall, staff }) => removeLink(withoutHolds(sessionOf(cleo, hall)), staff.id),
   },
   "a link expires": { maker: dora, ends: ["link"], leave: ({ office }) => office.run(LINK_MS) },
   "an administrator is removed": {

@@ -3,9 +3,7 @@ import test, { type TestContext } from "node:test";
 import "#firmware-bridge/mqtt/climate";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { WEEKDAYS } from "#base/time/week";
-import { ONLY } from "#mesh/tables/keys";
 import type { OutputDocument } from "#office/control/schemas";
-import { nodeTable } from "#office/nodes/tables";
 import { usualChanges } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -158,21 +156,6 @@ test("the off of a Pi that was cut off does not come back to it as the remote's"
   heal();
   await pass(6);
   assert.deepEqual([unit.mode, (await shown()).reason.type], ["cool", "unit"]);
-});
-
-test("a Pi of 0.3.0 gets no unit until it is updated", async (context) => {
-  const { office, unit, pass, adopt, set, shown } = await warmLab(context);
-  const old = await office.add("hall-0", "hall");
-  await pass(1);
-  const about = nodeTable.get(old.context.replica, old.context.self, ONLY) ?? assert.fail();
-  nodeTable.set(old.context, ONLY, { ...about, drivesUnits: undefined });
-  await adopt({}, old);
-  await set({ mode: "cool" });
-  assert.deepEqual([(await shown()).node, unit.mode], ["lab-0", "cool"]);
-
-  nodeTable.set(old.context, ONLY, about);
-  await pass(1);
-  assert.deepEqual([(await shown()).node, (await shown()).state], ["hall-0", "on"]);
 });
 
 test("a switched cooler aims at 24 °C, unless a person has set one temperature for both", async (context) => {

@@ -60,7 +60,7 @@ test("a host is new for a week, but not on the first day or after a holiday", as
   assert.ok(!remembered(pi).has(LAPTOP));
 });
 
-test("the hosts that an earlier version reported are not new", async (context) => {
+test("the hosts on the map are not new after the memory of first sightings is lost", async (context) => {
   const { pi, skipDays } = await officeWithLaptop(context);
   await skipDays(30);
   pi.see(GUEST, "10.0.0.6");

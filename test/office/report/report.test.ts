@@ -127,7 +127,7 @@ Lab: 18,0 / 21,8 / 26,0 °C`,
   );
 });
 
-test("a week's temperatures end at the local midnight, and an old day has none", async (t) => {
+test("a week's temperatures end at the local midnight", async (t) => {
   const { pi, live } = await labOffice(t);
   await pi.setOffice({ office: { time_zone: "Asia/Kolkata" } });
   // Sunday, 23:30 in India.
@@ -141,11 +141,6 @@ test("a week's temperatures end at the local midnight, and an old day has none",
   };
   assert.deepEqual(await extremes(WEEK), [20, 22]);
   assert.deepEqual(await extremes("this-week"), [23, 25]);
-
-  const { days } = pi.use(historyFeature);
-  const sundayMs = Date.parse("2026-01-11");
-  days.save(sundayMs, days.saved(sundayMs)?.replace(/"temperatures":\[.*?\],/g, "") ?? "");
-  assert.deepEqual(await extremes("this-week"), [null, null]);
 });
 
 test("the message of a large office has its warmest and its coldest rooms", () => {

@@ -1,4 +1,4 @@
-// One Pi has only HTTPS, on another port. Like that of 0.3.0, its updater does not ask for the page.
+// One Pi has only HTTPS, on another port. Its trial must look for the page there.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { startReleases } from "./container.ts";
@@ -14,7 +14,7 @@ const CONFIG = `api:
     key_file: /etc/watercooler/key.pem
 `;
 
-test("a former updater keeps only the build that serves its page", async (t) => {
+test("a Pi with only HTTPS keeps only the build that serves its page", async (t) => {
   const source = await startReleases();
   t.after(() => source.stop());
   await source.publish(await source.variant("1.1"));
@@ -22,8 +22,6 @@ test("a former updater keeps only the build that serves its page", async (t) => 
   const pi = await freshPi(t, "lab-pi");
   await setTrial(pi, 40);
   await pi.shell(`curl -fsSL ${source.url}/install.sh | sh`);
-  await pi.shell("sed -i '/fail_trial no_page/d; s/no_page/x/' /usr/lib/watercooler/updater");
-  await pi.shell("cp /usr/lib/watercooler/updater /srv/updater");
   pi.write("/etc/watercooler/watercooler.yaml", CONFIG);
   await pi.shell(`cd /etc/watercooler
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pi.example -keyout key.pem -out cert.pem
@@ -33,9 +31,9 @@ test("a former updater keeps only the build that serves its page", async (t) => 
 
   const broken = await update(pi, "1.2");
   assert.equal(broken.outcome, "went_back");
-  assert.match(broken.log.join("\n"), /answers 404.*does not serve its page/s);
+  assert.equal(broken.reason, "no_page");
+  assert.match(broken.log.join("\n"), /answers 404/);
 
-  await pi.shell("install /srv/updater /usr/lib/watercooler/updater");
   const good = await update(pi, "1.3");
   assert.equal(good.outcome, "updated", good.log.join("\n"));
 });

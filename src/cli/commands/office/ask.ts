@@ -1,7 +1,6 @@
 import { type AnswerDocument, answerSchema } from "#office/ask/schemas";
 import { turnChanges } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
-import { ApiError } from "../../client.ts";
 import { terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { showAndSign } from "../../signing.ts";
@@ -17,21 +16,11 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-async function inOwnLocale(cli: Cli, path: string): Promise<unknown> {
-  const { locale } = terminalFormats("LC_TIME");
-  if (locale === undefined) return cli.api.raw(path);
-
-  return cli.api.raw(`${path}&locale=${locale}`).catch((error: unknown) => {
-    // A Pi of 0.3.0 refuses the parameter.
-    if (error instanceof ApiError && error.status === 400) return cli.api.raw(path);
-    throw error;
-  });
-}
-
 /** Answers a question as the chat bot does. */
 async function ask(cli: Cli, words: readonly string[]): Promise<void> {
+  const { locale } = terminalFormats("LC_TIME");
   const path = `/v1/ask?q=${encodeURIComponent(words.join(" "))}`;
-  const document = await inOwnLocale(cli, path);
+  const document = await cli.api.raw(locale === undefined ? path : `${path}&locale=${locale}`);
   const {
     switch: wanted,
     target,

@@ -204,8 +204,9 @@ export class SubnetSearch {
 
   /** Why this Pi can't search here. */
   private obstacle(): SubnetRecord["role"] | undefined {
-    const { search } = this.rules;
+    const { search, isUnreadable } = this.rules;
     if (this.own === undefined) return "left";
+    if (isUnreadable) return "unreadable";
     if (search === "none") return "off";
     return search === "private" && !isPrivate(this.own.main.ip) ? "public" : undefined;
   }
@@ -331,7 +332,6 @@ export class SubnetSearch {
       macs: [...macs].slice(0, PI_MACS_MAX),
       wired: own !== undefined && isWired(own.main) ? 1 : undefined,
       routerMac: this.peers.routerMac,
-      unreadable: this.rules.isUnreadable ? 1 : undefined,
       sweptUpTo: this.isSearcher ? progress : (stored?.sweptUpTo ?? 0),
     };
     const isSame =
