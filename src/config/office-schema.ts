@@ -120,11 +120,7 @@ export const roomTemperature = between(COLDEST, WARMEST, TEMPERATURE_ALLOWED);
 const thermostat = v.pipe(
   mapping({
     usual: withDefault(roomTemperature, 21, "For working hours, in rooms without their own."),
-    usual_cooling: withDefault(
-      roomTemperature,
-      24,
-      "The same for cooling. If you set only `usual`, coolers on a plug or relay follow that.",
-    ),
+    usual_cooling: withDefault(roomTemperature, 24, "The same for cooling."),
     saving: withDefault(roomTemperature, 16, "An empty room is heated to this after hours."),
     saving_cooling: withDefault(
       roomTemperature,

@@ -8,7 +8,9 @@ import { aimOf } from "#office/thermostats/aim";
 import { hourOf, isWorkday } from "./habits.ts";
 import type { DemoReading } from "./office-day.ts";
 
-export const USUAL_DEGC = { lab: 21, "open-space": 23 };
+/** The usual temperatures of the rooms with a heater, and of those with a cooler. */
+export const HEATED_TO_DEGC = { lab: 21 };
+export const COOLED_TO_DEGC = { "open-space": 23 };
 /** For each missing °C. The lab's heater is a little slower, so its head start never pauses. */
 export const HEAD_START_MINUTES = 15;
 
@@ -23,8 +25,8 @@ interface Output {
 }
 
 const OUTPUTS: Readonly<Record<string, Output>> = {
-  lab: { id: "heater", kind: "heating", usual: USUAL_DEGC.lab },
-  "open-space": { id: "cooler", kind: "cooling", usual: USUAL_DEGC["open-space"] },
+  lab: { id: "heater", kind: "heating", usual: HEATED_TO_DEGC.lab },
+  "open-space": { id: "cooler", kind: "cooling", usual: COOLED_TO_DEGC["open-space"] },
   "meeting-room": { id: "fan", kind: "ventilation", usual: 0 },
 };
 

@@ -15,11 +15,11 @@ import { phoneChange } from "#office/people/changes";
 import { pictureChanges, placeChange, roomChange } from "#office/rooms/changes";
 import { settingChanges } from "#office/settings/changes";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { usualChanges } from "#office/thermostats/changes";
+import { usualChanges, usualCoolingChange } from "#office/thermostats/changes";
 import { FLOOR_PLANS, PLACES } from "./floor-plan.ts";
 import { PHONES, PRINTER, SCREEN } from "./network.ts";
 import type { DemoReading, DemoRoom } from "./office-day.ts";
-import { HEAD_START_MINUTES, USUAL_DEGC } from "./past-outputs.ts";
+import { COOLED_TO_DEGC, HEAD_START_MINUTES, HEATED_TO_DEGC } from "./past-outputs.ts";
 import { WINDOW_MAC } from "./radio.ts";
 import { DEMO_OWNER } from "./schemas.ts";
 
@@ -108,7 +108,8 @@ export async function furnish(
     ...PHONES.map(({ mac, person }) => phoneChange(mac, person)),
     labelChange(PRINTER.mac, { name: "Printer", watched: true }),
     labelChange(SCREEN.mac, { name: "Meeting room screen" }),
-    ...existing(USUAL_DEGC).flatMap(([room, degC]) => usualChanges(room, degC)),
+    ...existing(HEATED_TO_DEGC).flatMap(([room, degC]) => usualChanges(room, degC)),
+    ...existing(COOLED_TO_DEGC).map(([room, degC]) => usualCoolingChange(room, degC)),
     ...existing(PLACES).flatMap(([room, { floor, x, y }]) => [
       roomChange({ room }, { floor, bookable: BOOKABLE_ROOMS.includes(room) }),
       placeChange(room, { x, y }),

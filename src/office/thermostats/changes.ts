@@ -32,7 +32,7 @@ export function usualCoolingChange(room: string, degC: number): Change {
 
 /** Like `usualChanges`, for the usual temperature that a thermostat shows in its mode. */
 export function shownUsualChanges(
-  { room, mode, modes, usual_cooling }: ThermostatDocument,
+  { room, mode, modes }: ThermostatDocument,
   degC: number,
   today: number | null,
 ): Change[] {
@@ -41,9 +41,7 @@ export function shownUsualChanges(
     return [usualCoolingChange(room, degC), ...ended];
   }
 
-  // Without a temperature of its own, cooling may follow that of heating (`usual-temperatures.ts`).
-  const kept = usual_cooling === undefined ? [] : [usualCoolingChange(room, usual_cooling)];
-  return [...kept, ...usualChanges(room, degC, today)];
+  return usualChanges(room, degC, today);
 }
 
 /** Gives a room its own working hours. Without them, it has those of the office again. */

@@ -158,18 +158,19 @@ test("the off of a Pi that was cut off does not come back to it as the remote's"
   assert.deepEqual([unit.mode, (await shown()).reason.type], ["cool", "unit"]);
 });
 
-test("a switched cooler aims at 24 °C, unless a person has set one temperature for both", async (context) => {
+test("a switched cooler aims at the temperature for cooling, never at that for heating", async (context) => {
   const { lab, set } = await warmLab(context);
   await lab.addDevices({ outputs: [HEATER, { ...HEATER, name: "cooler", kind: "cooling" }] });
   const coolsTo = async () => (await set({ mode: "cool" })).setpoint;
   assert.equal(await coolsTo(), 24);
   await lab.setOffice({ thermostat: { usual: 22 } });
-  assert.equal(await coolsTo(), 22);
+  assert.equal(await coolsTo(), 24);
   await lab.change(usualChanges("lab", 23));
-  assert.equal(await coolsTo(), 23);
+  assert.equal(await coolsTo(), 24);
 
   await set({ mode: "heat", usual: 20 });
-  assert.equal(await coolsTo(), 23);
+  await lab.setOffice({ thermostat: { usual_cooling: 26 } });
+  assert.equal(await coolsTo(), 26);
   await set({ usual: 25 });
   assert.deepEqual([await coolsTo(), (await set({ mode: "heat" })).setpoint], [25, 20]);
 });

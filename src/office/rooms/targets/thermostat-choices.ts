@@ -12,7 +12,6 @@ import { targetTable } from "../tables.ts";
 import { type Equipment, equipmentByRoom, modesOf } from "./equipment.ts";
 import { storedTemperature } from "./stored-targets.ts";
 import { thermostatTable } from "./tables.ts";
-import { usualTemperatures } from "./usual-temperatures.ts";
 
 /** The time of the office is known no better than this. */
 const CLOCK_ERROR_MS = 2 * MINUTE_MS;
@@ -37,7 +36,11 @@ export class ThermostatChoices {
     const mode = tried ?? ((this.isSetUp(room) && possible) || "off");
 
     const settings = use(settingsFeature).now.thermostat;
-    const { heating, cooling } = usualTemperatures(replica, settings, room, equipment);
+    const own = (field: "usual" | "usual_cooling") =>
+      thermostatTable.get(replica, { room, field }) as number | undefined;
+    const heating = own("usual") ?? settings.usual;
+    const cooling = own("usual_cooling") ?? settings.usualCooling;
+
     const usual = mode === "cool" || equipment.heating.length === 0 ? cooling : heating;
     return { mode, usual, heating, cooling };
   }

@@ -3,7 +3,12 @@ import type { Change } from "#base/change";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { Refused } from "#feature/operation";
 import { targetChange } from "#office/rooms/changes";
-import { modeChange, presetChange, usualChanges } from "#office/thermostats/changes";
+import {
+  modeChange,
+  presetChange,
+  usualChanges,
+  usualCoolingChange,
+} from "#office/thermostats/changes";
 import type { StandInPlug } from "#test/support/stand-ins/plugs";
 import { handOf } from "./expected.ts";
 import type { WinterOffice } from "./winter-office.ts";
@@ -87,9 +92,8 @@ export class Events {
     },
     usual: (pi, { room }) => {
       const degC = this.winter.choose([19, 21, 22.5]);
-      return this.order(pi, room, usualChanges(room.name, degC), () =>
-        room.usual.add(degC, pi, this.winter.nowMs()),
-      );
+      const changes = [...usualChanges(room.name, degC), usualCoolingChange(room.name, degC)];
+      return this.order(pi, room, changes, () => room.usual.add(degC, pi, this.winter.nowMs()));
     },
     target: (pi, { room }) =>
       this.setToday(pi, room, this.winter.choose([15, 20, 27, "saving", "schedule", "schedule"])),

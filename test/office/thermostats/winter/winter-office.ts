@@ -19,7 +19,7 @@ import { askFeature } from "#office/ask/feature";
 import { controlFeature } from "#office/control/feature";
 import { historyFeature } from "#office/history/feature";
 import { reportFeature } from "#office/report/feature";
-import { modeChange, usualChanges } from "#office/thermostats/changes";
+import { modeChange, usualChanges, usualCoolingChange } from "#office/thermostats/changes";
 import { STARTED_WALL_MS } from "#test/simulator/clock";
 import { MemoryOffice, OFFICE_FEATURES } from "#test/support/memory-office";
 import { MODELS } from "../../control/plug-office.ts";
@@ -146,8 +146,9 @@ export class WinterOffice implements World {
       await this.addDevice(room, "heating", heater);
       await this.addDevice(room, "cooling", cooler);
       await office.run(2 * SECOND_MS);
-      // As in 0.3.0, people set one usual temperature, which counts for cooling too.
-      await first.change([modeChange(name, "auto"), ...usualChanges(name, 21)]);
+      // The checks assume one usual temperature, so people set the same for heating and cooling.
+      const usual = [...usualChanges(name, 21), usualCoolingChange(name, 21)];
+      await first.change([modeChange(name, "auto"), ...usual]);
     }
     const heaterIn = (name: string) => this.devices.find(({ room }) => room.name === name);
     Object.assign(heaterIn("store") ?? {}, { valve: heaterIn("desk") });
