@@ -35,8 +35,6 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   dashboard: ["api"],
   cli: ["feature", "config", "api", "firmware-bridge", "trust", "integrations", "doctor", "mcp"],
 };
-/** Schemas beside the code of an integration: `config` uses them, and they use only `base`. */
-const SETTINGS = /^src\/integrations\/.*settings\.ts$/;
 /** Programs that read the API. Of the features they import only schemas, changes and `shared`. */
 const READERS = ["dashboard", "cli", "mcp"];
 /** The features in the order of their list. A folder of `office` may import only earlier ones. */
@@ -140,12 +138,10 @@ function forbiddenImports(all: readonly Source[]): readonly string[] {
     const allowed = from === "" ? undefined : ["base", from, ...(TABLE[from] ?? [])];
     const isAllowed = (target: string) => {
       const isShared = /\/(schemas\.ts|changes\.ts|shared\/.*)$/.test(target);
-      if (SETTINGS.test(target) && (from === "config" || SETTINGS.test(source.path))) return true;
       if (source.path.startsWith("src/api/client/") && isShared) return true;
       // It has only the types of the functions that `main.ts` hands to the commands.
       if (source.path === "src/cli/deps.ts" && /^src\/(daemon|demo)\//.test(target)) return true;
       if (READERS.includes(from) && isShared) return true;
-      if (SETTINGS.test(source.path)) return folderOf(target) === "base";
       return allowed === undefined || allowed.includes(folderOf(target));
     };
     return importsOf(source)
@@ -175,7 +171,9 @@ function rawWrites(all: readonly Source[]): readonly string[] {
 function namesOfFeatures(text: string): readonly string[] {
   const wordsIn = (pattern: RegExp) =>
     [...text.matchAll(pattern)].flatMap(([, found = ""]) => found.match(/\w+/g) ?? []);
-  const types = wordsIn(/import (?:type )?\{([^}]*)\} from "[^"]*\w\/feature(?:\.ts)?"/g);
+  const types = wordsIn(
+    /import (?:type )?\{([^}]*)\} from "[^"]*\w\/(?:feature|office-rooms|office-nodes)(?:\.ts)?"/g,
+  );
   return [
     ...wordsIn(/(\w+|\{[^{}]*\}) = [\w.]*use\(\w+Feature\)[\w.]*;/g),
     ...types.flatMap((type) => wordsIn(new RegExp(`(\\w+): ${type}\\b`, "g"))),
@@ -209,20 +207,20 @@ function untidy(all: readonly Source[]): readonly string[] {
   });
 }
 
-/** The files of a feature may import its type from the `feature.ts` that imports them. */
-const OWN_FEATURE_TYPE = /^import type \{[^}]*\} from "\.\.?\/feature\.ts";$/gm;
-/** These features have too many parts for that. Each part names those that it needs. */
-const WITHOUT_OWN_TYPE = /^src\/office\/(devices|sensors)\//;
+/**
+ * The only cycle that is allowed. These types are recursive by nature: a feature has operations and
+ * live lists, which get a context, which lists all features.
+ */
+const RECURSIVE_TYPES = ["src/feature/operation.ts", "src/feature/live-list.ts"];
+const CONTEXT_IMPORT = 'import type { FeatureContext } from "./feature.ts";';
 
+/** One cycle of imports, if there is any. Imports of types count too. */
 function cycle(all: readonly Source[]): readonly string[] {
   const edges = new Map(
-    all.map(({ path, text }) => [
-      path,
-      importsOf({
-        path,
-        text: WITHOUT_OWN_TYPE.test(path) ? text : text.replace(OWN_FEATURE_TYPE, ""),
-      }),
-    ]),
+    all.map(({ path, text }) => {
+      const checked = RECURSIVE_TYPES.includes(path) ? text.replace(CONTEXT_IMPORT, "") : text;
+      return [path, importsOf({ path, text: checked })];
+    }),
   );
   const done = new Set<string>();
   const visit = (path: string, trail: readonly string[]): readonly string[] => {
@@ -308,6 +306,10 @@ test("each rule finds what it is for", () => {
     1,
   );
   assert.equal(forbiddenImports(bad("src/mesh/a.ts", 'import "#daemon/b"')).length, 1);
+  assert.equal(
+    forbiddenImports(bad("src/config/a.ts", 'import "#integrations/b/settings"')).length,
+    1,
+  );
   for (const text of ['import a from "node:fs"', "Date.now()", "Math.random()", "setTimeout(f)"]) {
     assert.notEqual(impurities(bad("src/mesh/protocol/a.ts", text)).length, 0, text);
   }
@@ -318,7 +320,7 @@ test("each rule finds what it is for", () => {
     "use(roomsFeature).calendarOf = f;",
     "const { targets } = context.use(roomsFeature); targets.inForce = f;",
     "this.all = use(devicesFeature); this.all.sources.push((id) => id);",
-    'import type { Rooms } from "#office/rooms/feature"; (all: Rooms) => { all.list = f; }',
+    'import type { Rooms } from "#office/rooms/office-rooms"; (all: Rooms) => { all.list = f; }',
   ]) {
     assert.equal(hooks(bad("src/office/a/a.ts", text)).length, 1, text);
   }
@@ -327,6 +329,11 @@ test("each rule finds what it is for", () => {
     { path: "src/a/b.js", text: 'import { a } from "./a.js"' },
   ];
   assert.equal(cycle(ring).length, 3);
+  const typeRing = [
+    { path: "src/office/a/feature.ts", text: 'import { all } from "./operations.ts";' },
+    { path: "src/office/a/operations.ts", text: 'import type { A } from "./feature.ts";' },
+  ];
+  assert.equal(cycle(typeRing).length, 3);
   const twins = ring.map(({ path }) => ({ path, text: "export interface Place {}" }));
   assert.equal(sharedTypeNames(twins).length, 1);
 });

@@ -24,14 +24,14 @@ import {
   withDefault,
 } from "#base/settings/schema-values";
 import { dayPartOf, minuteOf } from "#base/time/week";
-import { mattermost, mattermostChannel } from "#integrations/chat/mattermost/settings";
-import { slack, slackChannel } from "#integrations/chat/slack/settings";
-import { mqtt } from "#integrations/home-assistant/settings";
-import { influx } from "#integrations/influx/settings";
-import { mqttTopic } from "#integrations/mqtt/settings";
-import { ntfy } from "#integrations/ntfy/settings";
-import { teams } from "#integrations/teams/settings";
-import { webhook } from "#integrations/webhook/settings";
+import { mqtt } from "./integrations/home-assistant.ts";
+import { influx } from "./integrations/influx.ts";
+import { mattermost, mattermostChannel } from "./integrations/mattermost.ts";
+import { mqttTopic } from "./integrations/mqtt.ts";
+import { ntfy } from "./integrations/ntfy.ts";
+import { slack, slackChannel } from "./integrations/slack.ts";
+import { teams } from "./integrations/teams.ts";
+import { webhook } from "./integrations/webhook.ts";
 import { RULE_DAYS, USE_THERMOSTAT } from "./shared/advice-rule.ts";
 import { THERMOSTAT_MODES } from "./shared/thermostat-modes.ts";
 import { timeZone, week, writtenHours } from "./week-schema.ts";

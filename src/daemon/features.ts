@@ -25,7 +25,7 @@ import { thermostatsFeature } from "#office/thermostats/feature";
 import { updatesFeature } from "#office/updates/feature";
 import { membersFeature } from "#trust/members/feature";
 import type { TrustContext } from "#trust/trust-context";
-import type { BackupContext } from "./backup/feature.ts";
+import type { BackupContext } from "./backup/database-copies.ts";
 import { backupFeature } from "./backup/feature.ts";
 import { addressFeature } from "./office-address.ts";
 

@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { MqttSettings } from "#config/integrations/home-assistant";
 import { brokerOpener } from "#integrations/home-assistant/broker";
-import type { MqttSettings } from "#integrations/home-assistant/settings";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { until } from "../support/until.ts";
 

@@ -4,10 +4,12 @@ import { err, ok, type Result } from "#base/result";
 import type { Service, WriteRefusal } from "#base/service";
 import { pause } from "#base/time/deadline";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import type { Persistence } from "#mesh/persistence";
 import { STORE_FILE } from "#mesh/store/header";
 import type { Copyable } from "#mesh/store/port";
+import type { NodeData } from "../open-data.ts";
 import { COPIES_PREFIX, HISTORY_FILE, namesIn } from "./data-files.ts";
-import type { BackupContext } from "./feature.ts";
 import { EXTRACTING } from "./finish-restore.ts";
 import type { BackupBody, BackupCopiesDocument } from "./schemas.ts";
 
@@ -18,6 +20,11 @@ const ANSWER_MS_MAX = 3 * SECOND_MS;
 /** The copies leave this much free, so that the node can go on writing. */
 const RESERVE_MB = 20;
 const COPIES = new RegExp(`^${COPIES_PREFIX}[0-9a-f]{16}$`);
+
+export interface BackupContext extends FeatureContext {
+  readonly persistence: Persistence;
+  readonly data: NodeData;
+}
 
 type Written = Result<BackupCopiesDocument, WriteRefusal>;
 

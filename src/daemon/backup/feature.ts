@@ -3,18 +3,11 @@
 // It writes no table, and sends no data over the network. If the Pi dies in between, the command
 // fails, and the node deletes the copies later.
 
-import type { Feature, FeatureContext } from "#feature/feature";
+import type { Feature } from "#feature/feature";
 import { operation, orRefuse } from "#feature/operation";
-import type { Persistence } from "#mesh/persistence";
 import { historyFeature } from "#office/history/feature";
-import type { NodeData } from "../open-data.ts";
-import { DatabaseCopies } from "./database-copies.ts";
+import { type BackupContext, DatabaseCopies } from "./database-copies.ts";
 import * as schemas from "./schemas.ts";
-
-export interface BackupContext extends FeatureContext {
-  readonly persistence: Persistence;
-  readonly data: NodeData;
-}
 
 export const backupFeature: Feature<DatabaseCopies, BackupContext> = {
   tag: "Pis",

@@ -2,6 +2,7 @@ import { reasonOf } from "#base/http-request";
 import { type Fault, fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { MqttSettings } from "#config/integrations/home-assistant";
 import type { Connection, IntegrationContext } from "../context.ts";
 import { Attempts, pauseMs } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";
@@ -9,7 +10,6 @@ import { type BrokerLink, type BrokerMessage, brokerOpener, type OpenBroker } fr
 import { Commands } from "./commands.ts";
 import { type DiscoverySettings, devicesOf, messagesOf, sensorDevicesOf } from "./devices.ts";
 import { Retained, type RetainedMessage } from "./retained.ts";
-import type { MqttSettings } from "./settings.ts";
 import { Topics } from "./topics.ts";
 
 const UPDATE_MS = SECOND_MS;

@@ -1,7 +1,7 @@
 import { reasonOf } from "#base/http-request";
 import { SECOND_MS } from "#base/time/time";
+import type { MqttSettings } from "#config/integrations/home-assistant";
 import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "../mqtt/login.ts";
-import type { MqttSettings } from "./settings.ts";
 
 /** After 1.5 times this, the broker considers a silent client dead (MQTT 3.1.1, 3.1.2.10). */
 const KEEP_ALIVE_S = 15;

@@ -3,11 +3,11 @@ import { type Fault, fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
 import { atMost } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { InfluxSettings } from "#config/integrations/influx";
 import type { Connection, IntegrationContext } from "../context.ts";
 import { Attempts, deliveryOf, type Failure, pauseMs } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";
 import { lineOf, NewPoints } from "./points.ts";
-import type { InfluxSettings } from "./settings.ts";
 
 /** Readings are collected this often, so that none is missed between two requests. */
 const COLLECT_MS = SECOND_MS;

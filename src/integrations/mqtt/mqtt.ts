@@ -6,11 +6,11 @@ import { FaultError } from "#base/problems/fault-error";
 import { messageOf, withDeadline } from "#base/time/deadline";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
+import type { MqttTopicSettings } from "#config/integrations/mqtt";
 import type { IntegrationContext } from "../context.ts";
 import { DELIVERED } from "../delivery.ts";
 import { documentOf, type Sender } from "../notifier.ts";
 import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "./login.ts";
-import type { MqttTopicSettings } from "./settings.ts";
 
 /** For the connection, and for each acknowledgement. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;

@@ -1,7 +1,7 @@
+import type { NtfySettings } from "#config/integrations/ntfy";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { type Sender, textOf } from "../notifier.ts";
-import type { NtfySettings } from "./settings.ts";
 
 /** Posts to a topic of ntfy: the text is the body, the title and the token are headers. */
 export function create(settings: NtfySettings, { records }: IntegrationContext): Sender {

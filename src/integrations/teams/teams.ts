@@ -1,7 +1,7 @@
+import type { TeamsSettings } from "#config/integrations/teams";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { type Sender, textOf } from "../notifier.ts";
-import type { TeamsSettings } from "./settings.ts";
 
 /**
  * Posts an Adaptive Card to the webhook of a workflow in Microsoft Teams. That answers 202 before

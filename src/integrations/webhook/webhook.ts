@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
+import type { WebhookSettings } from "#config/integrations/webhook";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { documentOf, type Sender } from "../notifier.ts";
-import type { WebhookSettings } from "./settings.ts";
 
 /**
  * Posts JSON. With a secret, `X-Watercooler-Signature-256` is `sha256=` and the HMAC-SHA-256 of

@@ -4,7 +4,7 @@ import type { AdviceRule } from "#config/shared/advice-rule";
 import type { MeshDriver } from "#mesh/driver";
 import type { Devices } from "../devices/served-devices.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
-import type { Rooms } from "../rooms/feature.ts";
+import type { Rooms } from "../rooms/office-rooms.ts";
 import { targetTable } from "../rooms/tables.ts";
 import type { RoomView } from "../rooms/views.ts";
 import {

@@ -23,18 +23,13 @@ import { settingsTable } from "../settings/tables.ts";
 import { needsCooling } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { Advice } from "./advice.ts";
-import { controlOperations } from "./operations.ts";
+import { type Control, controlOperations } from "./operations.ts";
 import { outputDocument, outputProblems } from "./output-views.ts";
 import { Outputs } from "./outputs.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
 import { CONTROL_TABLES } from "./tables.ts";
-
-export interface Control {
-  readonly outputs: Outputs;
-  readonly advice: Advice;
-}
 
 export const controlFeature: Feature<Control> = {
   tag: "Thermostats and switching",

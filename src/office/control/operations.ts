@@ -9,9 +9,9 @@ import { knownRoom } from "../rooms/room-of-request.ts";
 import { possibleTarget } from "../rooms/shared/target-value.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
+import type { Advice } from "./advice.ts";
 import { switchChange } from "./changes.ts";
 import { conditionOf } from "./decide.ts";
-import type { Control } from "./feature.ts";
 import type { OutputView } from "./output-views.ts";
 import { outputDocument, withCurrentValue } from "./output-views.ts";
 import type { Outputs } from "./outputs.ts";
@@ -36,6 +36,12 @@ const ofOutput = v.object({
   output: described(textParameter("heater"), "The id, name or kind of an output."),
 });
 type OutputCall = Call<v.InferOutput<typeof ofOutput>>;
+
+/** The running feature `control`. */
+export interface Control {
+  readonly outputs: Outputs;
+  readonly advice: Advice;
+}
 
 export const controlOperations: readonly Operation<Control>[] = [
   operation({

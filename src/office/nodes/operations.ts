@@ -1,8 +1,8 @@
 import { list } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { operation } from "#feature/operation";
-import type { Nodes } from "./feature.ts";
 import type { NodeView } from "./nodes.ts";
+import type { Nodes } from "./office-nodes.ts";
 import type { ScrapeTargetDocument } from "./schemas.ts";
 import { meshSchema, nodeDocument, nodeSchema, scrapeTargetSchema } from "./schemas.ts";
 

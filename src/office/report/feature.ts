@@ -5,22 +5,11 @@
 //
 // When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
 
-import { Formats } from "#base/language/formats";
-import type { Service } from "#base/service";
-import { atMost } from "#base/time/deadline";
-import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Feature, FeatureContext } from "#feature/feature";
-import { Refused } from "#feature/operation";
-import type { Span } from "../history/charts.ts";
-import { historyFeature } from "../history/feature.ts";
-import { settingsFeature } from "../settings/feature.ts";
-import { DayCache } from "./day-cache.ts";
+import type { Feature } from "#feature/feature";
 import { reportOperations } from "./operations.ts";
-import { ReportJob, type ReportQuery } from "./report.ts";
+import { Reports } from "./reports.ts";
 import * as schemas from "./schemas.ts";
-import { reportSummary, temperatureLines } from "./shared/findings.ts";
 import { termsTable } from "./tables.ts";
-import { Terms } from "./terms.ts";
 
 export const reportFeature: Feature<Reports> = {
   tag: "History and reports",
@@ -29,117 +18,3 @@ export const reportFeature: Feature<Reports> = {
   operations: reportOperations,
   create: (context) => context.run(new Reports(context)),
 };
-
-/** How long a caller waits before she is told the progress instead. */
-const WAIT_MS = 2 * SECOND_MS;
-/** A finished report waits this long for its caller to ask again. */
-const KEPT_MS = MINUTE_MS;
-const JOBS_MAX = 8;
-/** A change of a setting is noted within this time. An office with many rooms takes longer. */
-const NOTE_MS = 5 * SECOND_MS;
-/** Days are summed up this long after each full hour, when the Pis have published theirs. */
-const PREPARE_AFTER_MS = 20 * MINUTE_MS;
-/** By default, minutes are kept for this many days. */
-const PREPARED_DAYS = 30;
-
-export class Reports implements Service {
-  private readonly terms: Terms;
-  private readonly cache: DayCache;
-  private readonly jobs = new Map<string, ReportJob>();
-  private preparedHour: number | undefined;
-  private isPreparing = false;
-
-  constructor(private readonly context: FeatureContext) {
-    this.terms = new Terms(context);
-    this.cache = new DayCache(context, this.terms);
-  }
-
-  start(): void {
-    const { mesh, clock, counters } = this.context;
-    mesh.every(NOTE_MS, () => this.terms.note());
-    mesh.every(MINUTE_MS, () => {
-      const hour = Math.floor((clock.wallMs() - PREPARE_AFTER_MS) / HOUR_MS);
-      if (hour === this.preparedHour || this.isPreparing) return;
-      this.preparedHour = hour;
-      this.prepare(hour * HOUR_MS).catch((error: unknown) => {
-        if (!this.cache.isStopped) counters.warn("can't prepare the report", String(error));
-      });
-    });
-  }
-
-  /** Sums up the days on which this Pi ran, while their minutes exist, though nobody asks. */
-  private async prepare(nowMs: Millis): Promise<void> {
-    const { self, use } = this.context;
-    const { days } = use(historyFeature);
-    const todayMs = Math.floor(nowMs / DAY_MS) * DAY_MS;
-    this.isPreparing = true;
-    try {
-      for (let back = 1; back <= PREPARED_DAYS; back++) {
-        const dayMs = todayMs - back * DAY_MS;
-        const hasRun = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
-        if ((!hasRun && back > 1) || days.isDeleted(dayMs)) continue;
-        await this.cache.giveWay();
-        await this.cache.read([dayMs, dayMs + DAY_MS]);
-      }
-    } finally {
-      this.isPreparing = false;
-    }
-  }
-
-  stop(): void {
-    this.cache.isStopped = true;
-  }
-
-  /** The report, or its progress if it takes longer. Throws `Refused`. */
-  async soFar(query: ReportQuery): Promise<schemas.ReportDocument> {
-    const job = this.jobOf(query);
-    await atMost(this.context.timers, WAIT_MS, job.done);
-    if (job.document.progress === null) this.jobs.delete(JSON.stringify(query));
-    return job.document;
-  }
-
-  /** The rooms' figures for any span of the last month. Empty if they are not ready in time. */
-  async roomsDuring([fromMs, toMs]: Span): Promise<schemas.ReportDocument["rooms"]> {
-    if (fromMs < this.context.clock.wallMs() - (PREPARED_DAYS + 1) * DAY_MS) return [];
-
-    const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
-    try {
-      return (await this.soFar({ period: "this-week", span })).rooms;
-    } catch (error) {
-      if (error instanceof Refused) return [];
-      throw error;
-    }
-  }
-
-  /** The report, however long it takes. Throws `Refused`. */
-  async complete(query: ReportQuery): Promise<schemas.ReportDocument> {
-    const job = this.jobOf(query);
-    await job.done.finally(() => this.jobs.delete(JSON.stringify(query)));
-    return job.document;
-  }
-
-  /** Last week's findings and temperatures as lines of plain text, in the office's language. */
-  async summary(): Promise<string> {
-    const job = new ReportJob(this.context, this.cache, this.terms, {});
-    await job.done;
-    const { language = "en", locale, degrees = "C" } = this.context.use(settingsFeature).now.office;
-    const formats = new Formats(language, locale);
-    const temperatures = temperatureLines(job.document.rooms, formats, degrees);
-    return [reportSummary(job.document, formats), ...temperatures].join("\n");
-  }
-
-  /** Callers who ask the same share one job. */
-  private jobOf(query: ReportQuery): ReportJob {
-    const nowMs = this.context.clock.monotonicMs();
-    for (const [key, { endedMs }] of this.jobs)
-      if (nowMs - endedMs > KEPT_MS) this.jobs.delete(key);
-    const key = JSON.stringify(query);
-    const known = this.jobs.get(key);
-    if (known !== undefined) return known;
-    if (this.jobs.size >= JOBS_MAX)
-      throw new Refused(429, "too many reports at once: try again later");
-    const job = new ReportJob(this.context, this.cache, this.terms, query);
-    this.jobs.set(key, job);
-    return job;
-  }
-}

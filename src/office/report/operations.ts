@@ -5,7 +5,7 @@ import { textCell } from "#base/text/csv-cell";
 import { optionalField, textParameter } from "#feature/fields";
 import { type Encoded, type Operation, operation } from "#feature/operation";
 import { csvFile } from "../history/documents.ts";
-import type { Reports } from "./feature.ts";
+import type { Reports } from "./reports.ts";
 import { type ReportDocument, reportSchema } from "./schemas.ts";
 import { PERIOD_PATTERN } from "./shared/period.ts";
 

@@ -14,7 +14,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
 import type { PushedSensors } from "../sensors/pushed-sensors.ts";
 import { hasPlaceForDoors } from "./door-counter.ts";
-import type { Rooms } from "./feature.ts";
+import type { Rooms } from "./office-rooms.ts";
 import { pictureBytes, planPictures } from "./plan.ts";
 import { checkEmpty, checkNameIsFree, keepLeftRooms } from "./room-life.ts";
 import { knownOrNewRoom, knownRoom } from "./room-of-request.ts";

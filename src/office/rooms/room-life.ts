@@ -16,12 +16,17 @@ import { piTable } from "../nodes/tables.ts";
 import { FIRST_RULE_KEY } from "../settings/shared/ready-rules.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
-import type { Rooms } from "./feature.ts";
 import { roomCalled } from "./find-room.ts";
 import type { NewRoom, RoomChangesDocument } from "./schemas.ts";
 import { roomDocument } from "./schemas.ts";
 import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
 import type { RoomView } from "./views.ts";
+
+/** The part of the running feature that this file needs. */
+interface KnownRooms {
+  readonly context: NodeContext;
+  list(): readonly RoomView[];
+}
 
 /** How many Pis and devices a refusal names. */
 const NAMED_MAX = 20;
@@ -61,7 +66,7 @@ function occupants(replica: Replica) {
 }
 
 /** Refuses with 409 while Pis or devices are in a room. `errors` has the name of each. */
-export function checkEmpty(room: string, rooms: Rooms): void {
+export function checkEmpty(room: string, rooms: KnownRooms): void {
   const inside = occupants(rooms.context.replica).filter((one) => one.room === room);
   if (inside.length === 0) return;
 
@@ -77,7 +82,7 @@ export function checkEmpty(room: string, rooms: Rooms): void {
 }
 
 /** Refuses with 409 if a name means another room than `except`. */
-export function checkNameIsFree(name: string, except: string, rooms: Rooms): void {
+export function checkNameIsFree(name: string, except: string, rooms: KnownRooms): void {
   const holder = roomCalled(name, except, rooms.list());
   if (holder === undefined) return;
 
@@ -86,19 +91,19 @@ export function checkNameIsFree(name: string, except: string, rooms: Rooms): voi
   throw new Refused(409, detail, [{ place: ["room", except || roomKey(name), "name"], detail }]);
 }
 
-function titleOf(room: string, rooms: Rooms): string {
+function titleOf(room: string, rooms: KnownRooms): string {
   return rooms.list().find((one) => one.room === room)?.name ?? nameOfRoomKey(room);
 }
 
 /** The changes that add a room. It inherits nothing but the history from an earlier one. */
-export function additionOf(wanted: NewRoom, rooms: Rooms): RoomChangesDocument {
+export function additionOf(wanted: NewRoom, rooms: KnownRooms): RoomChangesDocument {
   checkNameIsFree(wanted.name, "", rooms);
   const room = roomKey(wanted.name);
   return { room, changes: [...clearingChanges(room, rooms), roomChange({ room }, wanted)] };
 }
 
 /** The changes that delete a room. Its name and floor stay, for the reports of the past. */
-export function deletionOf(view: RoomView, rooms: Rooms): RoomChangesDocument {
+export function deletionOf(view: RoomView, rooms: KnownRooms): RoomChangesDocument {
   const { room } = view;
   checkEmpty(room, rooms);
 
@@ -111,7 +116,7 @@ export function deletionOf(view: RoomView, rooms: Rooms): RoomChangesDocument {
 }
 
 /** Removes the rules that are only for a room. */
-function ruleRemovals(room: string, { context }: Rooms): Change[] {
+function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
   return settingsTable.rows(context.replica).flatMap(({ key, value }) => {
     const named: unknown = Object(value.value).room;
     const isForRoom =
@@ -127,7 +132,7 @@ function ruleRemovals(room: string, { context }: Rooms): Change[] {
 }
 
 /** Deletes a room's place, each row whose key names it as `room`, and the links only for it. */
-function clearingChanges(room: string, { context }: Rooms): Change[] {
+function clearingChanges(room: string, { context }: KnownRooms): Change[] {
   const { replica, mesh } = context;
   const keys = mesh.tables.registers.flatMap((table) =>
     table

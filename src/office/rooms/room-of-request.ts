@@ -3,8 +3,8 @@
 import { isRoomName, ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
 import { wordsOf } from "#base/text/words";
 import { Refused } from "#feature/operation";
-import type { Rooms } from "./feature.ts";
 import { findRoom, RoomFinder, roomCalled } from "./find-room.ts";
+import type { Rooms } from "./office-rooms.ts";
 import { goneRooms } from "./room-life.ts";
 import type { RoomView } from "./views.ts";
 

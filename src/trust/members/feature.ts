@@ -10,16 +10,9 @@ import { type Fault, fault } from "#base/problems/fault";
 import type { Feature } from "#feature/feature";
 import type { TrustContext } from "../trust-context.ts";
 import { KeptPackage } from "./kept-package.ts";
-import type { Members } from "./members.ts";
-import { memberOperations } from "./operations.ts";
+import { type MembersOfOffice, memberOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { MEMBER_TABLES, removedPiTable } from "./tables.ts";
-
-export interface MembersOfOffice {
-  readonly context: TrustContext;
-  readonly members: Members;
-  readonly keptPackage: KeptPackage;
-}
 
 export const membersFeature: Feature<MembersOfOffice, TrustContext> = {
   tag: "Pis",

@@ -3,8 +3,10 @@ import type { NodeId } from "#base/id";
 import { textOrEmpty } from "#base/optional-file";
 import { list, textParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
-import type { MembersOfOffice } from "./feature.ts";
+import type { TrustContext } from "../trust-context.ts";
 import { installerDocument } from "./installer.ts";
+import type { KeptPackage } from "./kept-package.ts";
+import type { Members } from "./members.ts";
 import {
   installerSchema,
   joinCodeSchema,
@@ -16,6 +18,13 @@ import {
 /** The package has this file if releases are set up. */
 const APT_SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
 const PACKAGE_TYPE = "application/vnd.debian.binary-package";
+
+/** The running feature `members`. */
+export interface MembersOfOffice {
+  readonly context: TrustContext;
+  readonly members: Members;
+  readonly keptPackage: KeptPackage;
+}
 
 export const memberOperations: readonly Operation<MembersOfOffice>[] = [
   operation({

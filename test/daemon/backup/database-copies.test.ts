@@ -5,8 +5,8 @@ import test, { type TestContext } from "node:test";
 import { silentLog } from "#base/log";
 import { ok } from "#base/result";
 import { backUp } from "#daemon/backup/back-up";
+import type { BackupContext } from "#daemon/backup/database-copies";
 import { COPIES_KEPT_MS, DatabaseCopies } from "#daemon/backup/database-copies";
-import type { BackupContext } from "#daemon/backup/feature";
 import type { Copyable } from "#mesh/store/port";
 import { markIn, openSqlite, order, stoppedNode, tempFolder } from "./backup-files.ts";
 

@@ -6,11 +6,11 @@ import { systemAuthorities } from "#base/network/authorities";
 import { proxyUrlFor } from "#base/network/proxy";
 import { parseJson } from "#base/text/json";
 import { SECOND_MS } from "#base/time/time";
+import type { MattermostSettings } from "#config/integrations/mattermost";
 import type { IntegrationContext } from "../../context.ts";
 import { type Delivery, deliveryOf, type Failure } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
-import type { MattermostSettings } from "./settings.ts";
 
 /** Detects a half-open connection within two intervals. Mattermost's clients use 30 s. */
 const PING_MS = 30 * SECOND_MS;

@@ -7,11 +7,11 @@ import { createDispatcher } from "#base/network/dispatcher";
 import { parseJson } from "#base/text/json";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
+import type { SlackSettings } from "#config/integrations/slack";
 import type { IntegrationContext } from "../../context.ts";
 import { DELIVERED, type Delivery, type Failure, requestedPauseMs } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
-import type { SlackSettings } from "./settings.ts";
 
 const CALL_MS_MAX = 10 * SECOND_MS;
 const HELLO_MS_MAX = 20 * SECOND_MS;

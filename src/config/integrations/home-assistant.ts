@@ -9,7 +9,7 @@ import {
   text,
   withDefault,
 } from "#base/settings/schema-values";
-import { rule } from "../common-settings.ts";
+import { rule } from "./common.ts";
 
 /** Topics are joined with more parts, so they neither begin nor end with a slash. */
 const TOPIC_ALLOWED = typed("topic", "a topic without +, # and a slash at its ends");

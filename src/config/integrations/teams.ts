@@ -1,6 +1,6 @@
 import type * as v from "valibot";
 import { httpUrl } from "#base/settings/schema-values";
-import { announcement } from "../common-settings.ts";
+import { announcement } from "./common.ts";
 
 export const teams = announcement("teams", {
   url: httpUrl("https://example.api.powerplatform.com/powerautomate/automations/direct/workflows"),

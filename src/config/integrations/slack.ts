@@ -7,7 +7,7 @@ import {
   text,
   withDefault,
 } from "#base/settings/schema-values";
-import { announcement, token } from "../../common-settings.ts";
+import { announcement, token } from "./common.ts";
 
 export const slack = v.pipe(
   mapping({

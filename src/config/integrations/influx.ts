@@ -10,7 +10,7 @@ import {
   withDefault,
   withoutSlash,
 } from "#base/settings/schema-values";
-import { rule, token } from "../common-settings.ts";
+import { rule, token } from "./common.ts";
 
 const URL_EXAMPLE = "http://influx.local:8086";
 const URL_ALLOWED = typed("url", `a URL such as ${URL_EXAMPLE}, or "" for none`, {

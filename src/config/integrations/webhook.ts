@@ -1,6 +1,6 @@
 import type * as v from "valibot";
 import { httpUrl, optional, text } from "#base/settings/schema-values";
-import { announcement } from "../common-settings.ts";
+import { announcement } from "./common.ts";
 
 export const webhook = announcement("webhook", {
   url: httpUrl("https://example.com/hook"),

@@ -1,6 +1,6 @@
 import type * as v from "valibot";
 import { httpUrl, optional } from "#base/settings/schema-values";
-import { announcement, token } from "../common-settings.ts";
+import { announcement, token } from "./common.ts";
 
 export const ntfy = announcement("ntfy", {
   url: httpUrl("https://ntfy.sh/my-office"),

@@ -7,7 +7,7 @@ import {
   withDefault,
   withoutSlash,
 } from "#base/settings/schema-values";
-import { announcement, token } from "../../common-settings.ts";
+import { announcement, token } from "./common.ts";
 
 export const mattermost = mapping({
   url: v.pipe(httpUrl("https://chat.example.com"), withoutSlash),

@@ -7,7 +7,7 @@ import {
   text,
   withDefault,
 } from "#base/settings/schema-values";
-import { announcement, rule } from "../common-settings.ts";
+import { announcement, rule } from "./common.ts";
 
 /** Announcements to an MQTT topic. `home-assistant` publishes the state of the mesh. */
 export const mqttTopic = v.pipe(
