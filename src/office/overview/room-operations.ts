@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { ROOM_NAME_PATTERN } from "#base/text/room-name";
 import { described, list, roomParameter, textParameter } from "#feature/fields";
-import { encodedJson, type Operation, operation } from "#feature/operation";
+import { type Operation, operation } from "#feature/operation";
 import { roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { additionOf, deletionOf } from "../rooms/room-life.ts";
@@ -15,7 +15,6 @@ import {
   roomDocument,
   roomSchema,
   roomSettingsBody,
-  roomsJson,
 } from "../rooms/schemas.ts";
 import type { RoomOverview } from "./rooms.ts";
 
@@ -32,7 +31,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     at: "GET /v1/rooms",
     summary: "All rooms with their newest readings",
     returns: list(roomSchema),
-    run: (_, { rooms }) => encodedJson(roomsJson(rooms.list())),
+    run: (_, { rooms }) => rooms.list().map(roomDocument),
   }),
   operation({
     at: "GET /v1/rooms/{room}",

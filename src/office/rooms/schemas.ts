@@ -250,29 +250,6 @@ export function roomDocument(room: RoomView): RoomDocument {
   };
 }
 
-/** A number in JSON that changes all the time. In a string, its name would end with a backslash. */
-const RESTLESS = /(?<="(?:age_s|likelihood)":)[^,}]+/;
-/** The JSON of each room, split where the ages and the likelihood are. */
-const partsOfRoom = oncePer((room: RoomView) => visibleJson(roomDocument(room)).split(RESTLESS));
-
-/** The documents of all rooms as JSON. Much faster in one text than room by room. */
-export function roomsJson(rooms: readonly RoomView[]): string {
-  let text = "[";
-  for (const room of rooms) {
-    const parts = partsOfRoom(room);
-    let at = 0;
-    if (text.length > 1) text += ",";
-    for (const { ageMs } of room.readings) {
-      text += parts[at++];
-      text += seconds(ageMs);
-    }
-    text += parts[at++];
-    text += likelihoodDocument(room.occupancy?.likelihood);
-    text += parts[at];
-  }
-  return `${text}]`;
-}
-
 function likelihoodDocument(likelihood: number | undefined): number | null {
   return likelihood === undefined ? null : Math.round(likelihood * 100) / 100;
 }
