@@ -53,6 +53,9 @@ test("a room lists its readings by kind; unknown values are null", () => {
     targets: [],
     motion: undefined,
     count: undefined,
+    advice: [],
+    calendar: undefined,
+    followedTargets: [],
   };
   const document = roomDocument(room);
   assert.deepEqual(Object.keys(document.readings), ["temperature", "humidity"]);

@@ -1,7 +1,7 @@
 import { fault } from "#base/problems/fault";
 import { HOUR_MS } from "#base/time/time";
 import type { BookingsDocument } from "#office/calendars/schemas";
-import type { RoomView } from "#office/rooms/views";
+import type { FullRoomView } from "#office/rooms/views";
 import { FakeOffice, reading } from "../support/api-fake-office.ts";
 import { roomProblem } from "./fake-problems.ts";
 
@@ -84,7 +84,7 @@ export class BookedOffice extends FakeOffice {
     });
   }
 
-  override rooms(): readonly RoomView[] {
+  override rooms(): readonly FullRoomView[] {
     return Object.entries(ROOMS).map(([room, { floor, name, sensor, now: calendar }]) => {
       const stale = sensor === "offline";
       const motion = sensor === "taken";
@@ -96,7 +96,8 @@ export class BookedOffice extends FakeOffice {
       const state = sensor && sensor !== "offline" && { state: sensor };
       const sensed = sensor && { occupancy: { count: undefined, sources: [], ...state } };
       const view = { room, name, floor, motion, ...sensed, count: undefined, targets: [] };
-      return { ...view, calendar, bookable: room !== "kitchen", readings: sensor ? readings : [] };
+      const facts = { advice: [], calendar, followedTargets: [] };
+      return { ...view, ...facts, bookable: room !== "kitchen", readings: sensor ? readings : [] };
     });
   }
 }

@@ -3,7 +3,7 @@ import type { TestContext } from "node:test";
 import type { Browser, CDPSession, Page } from "playwright-core";
 import { type Kind, unitOf } from "#base/readings/kind";
 import type { HistoryQuery } from "#office/history/charts";
-import type { ReadingView, RoomView } from "#office/rooms/views";
+import type { FullRoomView, ReadingView } from "#office/rooms/views";
 import { FakeOffice, idOf, node, WALL_MS } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import { inRepository } from "../support/repository.ts";
@@ -21,7 +21,7 @@ const nameOf = (at: number) => `node-${at}-pi`;
 /** A fake office: rooms with five sensors each, and a day of history. */
 export class LargeOffice extends FakeOffice {
   /** Kept until the readings change, as a real node does. */
-  private roomList: readonly RoomView[] | undefined;
+  private roomList: readonly FullRoomView[] | undefined;
 
   override history = {
     chart: async (ask: HistoryQuery) => {
@@ -41,7 +41,7 @@ export class LargeOffice extends FakeOffice {
     this.set(0);
   }
 
-  override rooms(): readonly RoomView[] {
+  override rooms(): readonly FullRoomView[] {
     const floorOf = (at: number) => String(1 + Math.floor(at / ROOMS_PER_FLOOR));
     this.roomList ??= super.rooms().map((room, at) => ({ floor: floorOf(at), ...room }));
     return this.roomList;

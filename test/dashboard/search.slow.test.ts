@@ -5,7 +5,7 @@ import { fault } from "#base/problems/fault";
 import type { NodeView } from "#office/nodes/nodes";
 import { problemAt } from "#office/nodes/problems";
 import type { PersonDocument } from "#office/people/schemas";
-import type { RoomView } from "#office/rooms/views";
+import type { FullRoomView } from "#office/rooms/views";
 import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
 import { serveFake } from "../support/api-harness.ts";
 import { inRepository } from "../support/repository.ts";
@@ -33,7 +33,7 @@ class TallOffice extends FakeOffice {
       PEOPLE.map((person) => ({ person, in: true, since: null, devices: [] })),
   };
 
-  override rooms(): readonly RoomView[] {
+  override rooms(): readonly FullRoomView[] {
     return Array.from({ length: ROOMS }, (_, at) => {
       const room = `office-${at + 1}`;
       return {
@@ -46,6 +46,9 @@ class TallOffice extends FakeOffice {
         targets: [],
         motion: undefined,
         count: undefined,
+        advice: [],
+        calendar: undefined,
+        followedTargets: [],
       };
     });
   }

@@ -13,7 +13,7 @@ import type { BrokerEvents, BrokerWill, OpenBroker } from "#integrations/home-as
 import { Readiness } from "#integrations/readiness";
 import type { SwitchWish } from "#office/control/changes";
 import type { OutputView } from "#office/control/output-views";
-import type { ReadingView, RoomView } from "#office/rooms/views";
+import type { FullRoomView, ReadingView } from "#office/rooms/views";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { ManualClock, ManualTimers } from "../support/manual-time.ts";
 import { settle } from "../support/settle.ts";
@@ -159,7 +159,7 @@ export class Rig {
   readonly nodes: readonly RigNode[];
   /** The written targets. */
   readonly set: string[] = [];
-  rooms: readonly RoomView[] = [];
+  rooms: readonly FullRoomView[] = [];
   readings: readonly ReadingView[] = [];
   outputs: readonly OutputView[] = [];
   thermostats: readonly ThermostatDocument[] = [];

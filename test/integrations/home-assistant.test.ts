@@ -3,15 +3,17 @@ import test from "node:test";
 import type { NodeId } from "#base/id";
 import { Topics } from "#integrations/home-assistant/topics";
 import type { OutputView } from "#office/control/output-views";
-import type { RoomView } from "#office/rooms/views";
+import type { FullRoomView } from "#office/rooms/views";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { Rig, ROOM_TOPIC, reading, SET_TOPIC } from "./home-assistant-rig.ts";
 import { discoveryIn } from "./home-assistant-schema.ts";
 
-const kitchen = (...readings: RoomView["readings"]): RoomView => ({
+const kitchen = (...readings: FullRoomView["readings"]): FullRoomView => ({
   room: "kitchen",
   readings,
   targets: [],
+  advice: [],
+  calendar: undefined,
   followedTargets: ["temperature"],
   motion: undefined,
   count: undefined,
@@ -233,9 +235,9 @@ const SAVING = {
   action: "heating",
 } as Partial<ThermostatDocument> as ThermostatDocument;
 
-const withTarget = (value: number): RoomView => {
+const withTarget = (value: number): FullRoomView => {
   const target = { kind: "temperature", value, concurrent: [] };
-  return { ...WARM, targets: [target as unknown as RoomView["targets"][number]] };
+  return { ...WARM, targets: [target as unknown as FullRoomView["targets"][number]] };
 };
 
 async function heated(outputs: "read" | "write", targets: "read" | "write" = "write") {

@@ -39,7 +39,7 @@ import type { People } from "#office/people/people";
 import { roomsFeature } from "#office/rooms/feature";
 import { Rooms } from "#office/rooms/office-rooms";
 import type { Targets } from "#office/rooms/targets/targets";
-import type { ReadingView, RoomView } from "#office/rooms/views";
+import type { FullRoomView, ReadingView } from "#office/rooms/views";
 import { sensorsFeature } from "#office/sensors/feature";
 import type { PushedReading } from "#office/sensors/sensors";
 import { settingsFeature } from "#office/settings/feature";
@@ -254,7 +254,7 @@ export class FakeOffice {
     };
   }
 
-  rooms(): readonly RoomView[] {
+  rooms(): readonly FullRoomView[] {
     const byRoom = new Map<string, ReadingView[]>();
     for (const one of this.readingList) {
       const known = byRoom.get(one.room);
@@ -265,8 +265,8 @@ export class FakeOffice {
     return sorted.map(([room, readings]) => {
       const motions = readings.filter(({ kind }) => kind === "motion");
       const motion = motions.length === 0 ? undefined : motions.some(({ value }) => value === true);
-      const followedTargets = ["temperature"] as const;
-      return { room, readings, targets: [], followedTargets, motion, count: undefined };
+      const facts = { advice: [], calendar: undefined, followedTargets: ["temperature"] } as const;
+      return { room, readings, targets: [], ...facts, motion, count: undefined };
     });
   }
 

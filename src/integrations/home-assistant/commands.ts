@@ -1,7 +1,7 @@
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { BY_MQTT } from "#office/people/phones";
-import type { RoomView } from "#office/rooms/views";
+import type { FullRoomView } from "#office/rooms/views";
 import type { NodeServices } from "../context.ts";
 import type { BrokerMessage } from "./broker.ts";
 import { type MqttAccess, targetKinds } from "./devices.ts";
@@ -73,7 +73,7 @@ export class Commands {
   }
 
   /** Carries out the commands for known rooms. */
-  apply(rooms: readonly RoomView[]): void {
+  apply(rooms: readonly FullRoomView[]): void {
     let written = 0;
     for (const [topic, command] of this.waiting) {
       if (written >= WRITES_MAX) break;
@@ -92,7 +92,7 @@ export class Commands {
   /** Undefined if there is nothing to write. */
   private write(
     { to, word }: Command,
-    rooms: readonly RoomView[],
+    rooms: readonly FullRoomView[],
   ): Result<unknown, WriteRefusal> | undefined {
     const { targets, outputs, thermostats } = this.parts.services;
     const { room } = to;

@@ -6,7 +6,7 @@ import { channelOf, deviceOfSensor } from "#office/devices/changes";
 import type { NodeView } from "#office/nodes/nodes";
 import type { PersonDocument } from "#office/people/schemas";
 import { ROOM_STATES, roomState } from "#office/rooms/room-state";
-import type { ReadingView, RoomView } from "#office/rooms/views";
+import type { FullRoomView, ReadingView } from "#office/rooms/views";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import {
   type Component,
@@ -31,7 +31,7 @@ const FLAGS: ReadonlyMap<boolean | undefined, string> = new Map([
 ]);
 
 export interface OfficeView {
-  readonly rooms: readonly RoomView[];
+  readonly rooms: readonly FullRoomView[];
   readonly nodes: readonly NodeView[];
   readonly readings: readonly ReadingView[];
   readonly outputs: readonly OutputView[];
@@ -122,14 +122,14 @@ function discoveryOf(device: AnnouncedDevice, { topics, version }: DiscoverySett
 }
 
 /** The targets that something follows, and those that are set, so that one can clear them. */
-export function targetKinds({ followedTargets = [], targets }: RoomView): Kind[] {
+export function targetKinds({ followedTargets, targets }: FullRoomView): Kind[] {
   const kinds = [...followedTargets, ...targets.map(({ kind }) => kind)];
   return [...new Set(kinds.filter((kind) => !isBooleanKind(kind)))].sort();
 }
 
 /** `office` has only the readings of contacts, and its nodes are sorted. */
 function roomDevice(
-  room: RoomView,
+  room: FullRoomView,
   office: OfficeView,
   settings: DiscoverySettings,
 ): AnnouncedDevice {

@@ -14,7 +14,7 @@ import type { People } from "../people/people.ts";
 import { personFor } from "../people/privacy.ts";
 import type { PersonDocument } from "../people/schemas.ts";
 import type { ReportDocument } from "../report/schemas.ts";
-import type { ReadingView, RoomView, TargetView } from "../rooms/views.ts";
+import type { FullRoomView, ReadingView, RoomView, TargetView } from "../rooms/views.ts";
 import type { Comfort } from "../thermostats/comfort.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 import type { Thermostats } from "../thermostats/thermostats.ts";
@@ -41,7 +41,7 @@ export interface AskView {
   readonly zone: string;
   /** The setting `occupancy.half_life`. */
   readonly halfLifeMs: Millis;
-  readonly rooms: readonly RoomView[];
+  readonly rooms: readonly FullRoomView[];
   readonly nodes: readonly NodeView[];
   readonly problems: readonly Problem[];
   readonly devices: readonly HostDocument[];
@@ -68,7 +68,7 @@ export interface AskView {
 
 /** The state of the office, as questions and integrations read it. */
 interface OfficeReader {
-  rooms(): readonly RoomView[];
+  rooms(): readonly FullRoomView[];
   readings(): readonly ReadingView[];
   nodes(): readonly NodeView[];
   problems(): readonly Problem[];

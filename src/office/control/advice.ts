@@ -167,8 +167,6 @@ function keyOf(rule: number, room: string): string {
 export class Advice {
   private history: AdviceHistory;
   private rules: readonly AdviceRule[];
-  /** The last result for each room, so that one without changes stays the same object. */
-  private readonly advised = new WeakMap<RoomView, RoomView>();
 
   constructor(
     private readonly currentRules: () => readonly AdviceRule[],
@@ -202,17 +200,12 @@ export class Advice {
     });
   }
 
-  addTo(rooms: readonly RoomView[]): readonly RoomView[] {
-    if (!this.hasRules()) return rooms;
+  /** Checks the rules against all rooms. Returns a function that gives the advice for one room. */
+  textsFor(rooms: readonly RoomView[]): (room: string) => readonly string[] {
+    if (!this.hasRules()) return () => [];
+
     this.history.update(rooms, this.clock.monotonicMs());
-    return rooms.map((room) => {
-      const advice = this.history.of(room.room, this.timeIn);
-      const known = this.advised.get(room);
-      if (known?.advice?.join() === advice.join()) return known;
-      const view = { advice, ...room };
-      this.advised.set(room, view);
-      return view;
-    });
+    return (room) => this.history.of(room, this.timeIn);
   }
 
   /** The state of each rule in each room, for announcements. */

@@ -3,15 +3,20 @@ import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import type { RoomView } from "../rooms/views.ts";
+import type { FullRoomView, LaterRoomFacts, RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
 /** Returns a function that gives the facts of later features. It runs often: keep it cheap. */
-function factsIn({ use, replica }: FeatureContext): (room: RoomView) => Partial<RoomView> {
+function factsIn(
+  { use, replica }: FeatureContext,
+  rooms: readonly RoomView[],
+): (room: RoomView) => LaterRoomFacts {
+  const adviceIn = use(controlFeature).advice.textsFor(rooms);
   const calendars = use(calendarsFeature);
   const rules = use(settingsFeature).now.advice;
   return (room) => ({
+    advice: adviceIn(room.room),
     calendar: calendars.stateOf(room),
     followedTargets: followedTargets(replica, rules, room),
   });
@@ -20,19 +25,18 @@ function factsIn({ use, replica }: FeatureContext): (room: RoomView) => Partial<
 /** The rooms as people see them, with the facts of all features. */
 export class RoomOverview {
   /** The last result for each room, so that one without changes stays the same object. */
-  private readonly completed = new WeakMap<RoomView, RoomView>();
+  private readonly completed = new WeakMap<RoomView, FullRoomView>();
 
   constructor(private readonly context: FeatureContext) {}
 
   /** All known rooms, sorted by their keys. */
-  list(): readonly RoomView[] {
-    const { use } = this.context;
-    const advised = use(controlFeature).advice.addTo(use(roomsFeature).list());
-    const factsOf = factsIn(this.context);
-    return advised.map((room) => this.complete(room, factsOf(room)));
+  list(): readonly FullRoomView[] {
+    const rooms = this.context.use(roomsFeature).list();
+    const factsOf = factsIn(this.context, rooms);
+    return rooms.map((room) => this.complete(room, factsOf(room)));
   }
 
-  private complete(room: RoomView, facts: Partial<RoomView>): RoomView {
+  private complete(room: RoomView, facts: LaterRoomFacts): FullRoomView {
     const known = this.completed.get(room);
     if (known && hasFacts(known, facts)) return known;
 
@@ -43,8 +47,8 @@ export class RoomOverview {
   }
 }
 
-function hasFacts(room: RoomView, facts: Partial<RoomView>): boolean {
-  let name: keyof RoomView;
+function hasFacts(room: FullRoomView, facts: LaterRoomFacts): boolean {
+  let name: keyof LaterRoomFacts;
   for (name in facts) if (!isSameFact(room[name], facts[name])) return false;
   return true;
 }
@@ -57,11 +61,11 @@ function isSameFact(left: unknown, right: unknown): boolean {
 
 /** Whether a room differs only in new values of slow kinds, such as CO2. */
 export function hasOnlySlowNews(
-  before: RoomView,
-  after: RoomView,
+  before: FullRoomView,
+  after: FullRoomView,
   isSame: (left: unknown, right: unknown) => boolean,
 ): boolean {
-  const keys = Object.keys(after) as readonly (keyof RoomView)[];
+  const keys = Object.keys(after) as readonly (keyof FullRoomView)[];
   return (
     keys.length === Object.keys(before).length &&
     keys.every((key) => key === "readings" || isSame(before[key], after[key])) &&

@@ -55,7 +55,7 @@ export class Rooms implements Service {
     run(new ReadingPublisher(context, use(devicesFeature), use(sensorsFeature).sensors, doors));
   }
 
-  /** All known rooms, sorted by their keys. `overview` adds the facts of later features. */
+  /** All known rooms, sorted by their keys. The feature `overview` has them with all facts. */
   list(): readonly RoomView[] {
     return this.current.views(this.now());
   }

@@ -20,7 +20,7 @@ import { roomCalled } from "./find-room.ts";
 import type { NewRoom, RoomChangesDocument } from "./schemas.ts";
 import { roomDocument } from "./schemas.ts";
 import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
-import type { RoomView } from "./views.ts";
+import type { FullRoomView, RoomView } from "./views.ts";
 
 /** The part of the running feature that this file needs. */
 interface KnownRooms {
@@ -103,7 +103,7 @@ export function additionOf(wanted: NewRoom, rooms: KnownRooms): RoomChangesDocum
 }
 
 /** The changes that delete a room. Its name and floor stay, for the reports of the past. */
-export function deletionOf(view: RoomView, rooms: KnownRooms): RoomChangesDocument {
+export function deletionOf(view: FullRoomView, rooms: KnownRooms): RoomChangesDocument {
   const { room } = view;
   checkEmpty(room, rooms);
 

@@ -25,9 +25,12 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "list">): string {
 }
 
 /** Like `knownRoom`, but the room itself. */
-export function knownView(text: string, rooms: Pick<Rooms, "list">): RoomView {
+export function knownView<View extends RoomView>(
+  text: string,
+  rooms: { list(): readonly View[] },
+): View {
   const key = knownRoom(text, rooms);
-  return rooms.list().find(({ room }) => room === key) as RoomView;
+  return rooms.list().find(({ room }) => room === key) as View;
 }
 
 /** The key of a known or new room. The name of a new one is saved. */

@@ -1,7 +1,7 @@
 // Whether a room is free. The page, answers, commands and integrations all show this result.
 
 import type { Kind } from "#base/readings/kind";
-import type { RoomView } from "./views.ts";
+import type { FullRoomView } from "./views.ts";
 
 export const ROOM_STATES = ["free", "in-use", "booked", "empty", "unknown"] as const;
 export const STATE_REASONS = [
@@ -21,7 +21,7 @@ interface RoomState {
  * People in a room count first, then a booking. A room is only free if its sensors and its calendar
  * all work, and it has at least one of them.
  */
-export function roomState({ occupancy, calendar, bookable }: RoomView): RoomState {
+export function roomState({ occupancy, calendar, bookable }: FullRoomView): RoomState {
   if (occupancy?.state === "taken") return { state: "in-use", state_reason: null };
   if (calendar === "booked") return { state: "booked", state_reason: null };
   if (calendar === "nobody-came") return { state: "booked", state_reason: "nobody-came" };
@@ -37,6 +37,6 @@ export function roomState({ occupancy, calendar, bookable }: RoomView): RoomStat
 }
 
 /** Whether a thermostat or a rule follows the room's target of this kind. */
-export function isFollowed(room: RoomView | undefined, kind: Kind): boolean {
-  return room?.followedTargets?.includes(kind) === true;
+export function isFollowed(room: FullRoomView | undefined, kind: Kind): boolean {
+  return room?.followedTargets.includes(kind) === true;
 }

@@ -22,7 +22,7 @@ import {
 } from "#feature/fields";
 import { channelOf, deviceOfSensor } from "../devices/changes.ts";
 import { ROOM_STATES, roomState, STATE_REASONS } from "./room-state.ts";
-import type { ReadingView, RoomView, TargetView } from "./views.ts";
+import type { FullRoomView, ReadingView, TargetView } from "./views.ts";
 
 /** A reading in its room's document, where its kind is the key. */
 export const roomReadingSchema = v.object({
@@ -219,7 +219,7 @@ export const roomChangesSchema = v.object({
 });
 export type RoomChangesDocument = v.InferOutput<typeof roomChangesSchema>;
 
-export function roomDocument(room: RoomView): RoomDocument {
+export function roomDocument(room: FullRoomView): RoomDocument {
   const { state, likelihood } = room.occupancy ?? {};
   return {
     room: room.room,
@@ -237,7 +237,7 @@ export function roomDocument(room: RoomView): RoomDocument {
       ]),
     ),
     targets: byKind(room.targets),
-    followed_targets: room.followedTargets ?? [],
+    followed_targets: room.followedTargets,
     cleared: byKind(room.cleared ?? []),
     occupancy: {
       motion: room.motion ?? null,
@@ -246,7 +246,7 @@ export function roomDocument(room: RoomView): RoomDocument {
       likelihood: likelihoodDocument(likelihood),
     },
     window_open: room.isWindowOpen === true,
-    advice: room.advice ?? [],
+    advice: room.advice,
   };
 }
 

@@ -95,6 +95,7 @@ export interface RoomReadingView extends ReadingView {
   readonly sensors?: readonly string[];
 }
 
+/** A room as the feature `rooms` knows it, without the facts of later features. */
 export interface RoomView extends RoomDetails {
   /** Its key. */
   readonly room: string;
@@ -109,13 +110,17 @@ export interface RoomView extends RoomDetails {
   /** People counted in the room. Undefined without a counter. */
   readonly count: number | undefined;
   readonly occupancy?: OccupancyView;
-
-  // Only the rooms of the feature `overview` have the following facts.
-
-  /** Texts of the advice rules that apply now. */
-  readonly advice?: readonly string[];
-  /** Undefined without a calendar. */
-  readonly calendar?: CalendarNow | undefined;
-  /** The kinds of target that a thermostat or a rule follows here. */
-  readonly followedTargets?: readonly Kind[];
 }
+
+/** The facts that later features know about a room. */
+export interface LaterRoomFacts {
+  /** Texts of the advice rules that apply now. */
+  readonly advice: readonly string[];
+  /** Undefined if the room has no calendar. */
+  readonly calendar: CalendarNow | undefined;
+  /** The kinds of target that a thermostat or a rule follows here. */
+  readonly followedTargets: readonly Kind[];
+}
+
+/** A room with the facts of all features. The feature `overview` builds it. */
+export interface FullRoomView extends RoomView, LaterRoomFacts {}

@@ -5,7 +5,7 @@ import { instant } from "#feature/fields";
 import type { AskView } from "#office/ask/view";
 import type { ChartPoint } from "#office/history/charts";
 import type { HostDocument } from "#office/network/schemas";
-import type { ReadingView, RoomView, TargetView } from "#office/rooms/views";
+import type { FullRoomView, ReadingView, TargetView } from "#office/rooms/views";
 import { limitsOf } from "#office/thermostats/comfort";
 import { idOf, node, output, reading } from "../../support/api-fake-office.ts";
 
@@ -27,7 +27,7 @@ const ROOMS: readonly (readonly [string, number, Partial<Record<Kind, number | b
 const OFFLINE_MS = 3 * HOUR_MS;
 const LAB_EMPTY_MS = 2 * HOUR_MS + 25 * MINUTE_MS;
 
-function roomOf([room, number, values]: (typeof ROOMS)[number]): RoomView {
+function roomOf([room, number, values]: (typeof ROOMS)[number]): FullRoomView {
   const readings = Object.entries(values).map(([kind, value]): ReadingView => {
     const sensor = `${room}-pi/${kind === "motion" ? "pir" : "climate"}`;
     return reading({ kind: kind as Kind, room, value, sensor, node: idOf(number) });
@@ -46,6 +46,8 @@ function roomOf([room, number, values]: (typeof ROOMS)[number]): RoomView {
     room,
     readings,
     targets: [],
+    advice: [],
+    calendar: undefined,
     followedTargets,
     motion: isTaken,
     count: undefined,
@@ -53,8 +55,11 @@ function roomOf([room, number, values]: (typeof ROOMS)[number]): RoomView {
   };
 }
 
-const STORAGE: RoomView = {
+const STORAGE: FullRoomView = {
   room: "storage",
+  advice: [],
+  calendar: undefined,
+  followedTargets: [],
   readings: [
     reading({
       kind: "temperature",

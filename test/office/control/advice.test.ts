@@ -88,8 +88,8 @@ test("many readings at once cause a single look at the rooms", () => {
   for (let count = 0; count < 3; count++) tick();
   assert.equal(looks, 1);
   clock.advance(MINUTE_MS);
-  const [kitchen] = advice.addTo(rooms(25));
-  assert.deepEqual(kitchen?.advice, [RULE.say], "the time counts from the first look");
+  const adviceIn = advice.textsFor(rooms(25));
+  assert.deepEqual(adviceIn("kitchen"), [RULE.say], "the time counts from the first look");
 });
 
 test("a check sees the rooms with a value beyond a limit, and those that have advice", () => {

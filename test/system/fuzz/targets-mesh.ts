@@ -134,7 +134,9 @@ const office: FuzzTarget = {
     const devices = hostViews({ replica, self, clock }, { keepMs: HOUR_MS, awayAfterMs: HOUR_MS });
     const people = personDocuments(devices, ownersByMac(replica), HOUR_MS);
     const documents = [
-      rooms.map(roomDocument),
+      rooms.map((room) =>
+        roomDocument({ ...room, advice: [], calendar: undefined, followedTargets: [] }),
+      ),
       nodes.map(nodeDocument),
       devices,
       people,

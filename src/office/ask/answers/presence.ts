@@ -3,7 +3,7 @@ import type { Millis } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
 import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
-import type { RoomView } from "../../rooms/views.ts";
+import type { FullRoomView } from "../../rooms/views.ts";
 import { isWithin, type Occupied, type Of } from "../intent.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
@@ -132,12 +132,12 @@ function blindLines(view: AskView, phrasing: Phrasing): Lines {
 }
 
 /** Time since somebody moved or went through a door. */
-export function quietMs(occupancy: RoomView["occupancy"]): Millis {
+export function quietMs(occupancy: FullRoomView["occupancy"]): Millis {
   return Math.min(occupancy?.movedMs ?? Infinity, occupancy?.passedMs ?? Infinity);
 }
 
 /** A line with the age and the sources of what motion sensors and counters say. */
-function sensorLine(text: string, rooms: readonly RoomView[]): AnswerLine {
+function sensorLine(text: string, rooms: readonly FullRoomView[]): AnswerLine {
   const sources = rooms.flatMap(({ occupancy }) => occupancy?.sources ?? []);
   const ages = rooms.flatMap(({ readings }) =>
     readings.filter(({ kind, stale }) => !stale && (kind === "motion" || kind === "count")),
@@ -156,7 +156,7 @@ export function answerOccupancy(
   if (where.scope === "rooms") {
     return rooms.map((room) => occupancyOf(view, phrasing, room, isYesNo ? wanted : undefined));
   }
-  const named = (some: readonly RoomView[]) => ({
+  const named = (some: readonly FullRoomView[]) => ({
     rooms: phrasing.list(some.map((one) => withCount(phrasing, one))),
     count: String(some.length),
   });
@@ -177,7 +177,7 @@ export function answerOccupancy(
 }
 
 /** "Meeting room (3 people)", where a door counter knows it. */
-function withCount(phrasing: Phrasing, { room, occupancy }: RoomView): string {
+function withCount(phrasing: Phrasing, { room, occupancy }: FullRoomView): string {
   const { count = 0, state } = occupancy ?? {};
   const name = phrasing.room(room);
   return count > 0 && state === "taken" ? `${name} (${phrasing.value("count", count)})` : name;
@@ -257,7 +257,7 @@ export const answerFind: Answering<"find"> = (view, phrasing, { quality, where, 
   return [...named, line, ...size];
 };
 
-export function freeRooms(view: AskView): readonly RoomView[] {
+export function freeRooms(view: AskView): readonly FullRoomView[] {
   return view.rooms.filter((room) => roomState(room).state === "free");
 }
 
@@ -270,7 +270,7 @@ const USES = {
 } as const;
 
 /** The state of a room, as the answer to "is it free?" and "is it taken?". */
-function useOf(room: RoomView): Occupied | undefined {
+function useOf(room: FullRoomView): Occupied | undefined {
   return USES[roomState(room).state];
 }
 
