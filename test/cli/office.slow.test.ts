@@ -73,6 +73,7 @@ const node = (id: string, name: string, state: string) => ({
 const HOST = {
   subnet: "192.0.2.0/24",
   last_seen: "2026-11-21T08:00:00.000Z",
+  first_seen: null,
   private_address: false,
   seen_by: [ME, OTHER],
 };
@@ -92,6 +93,7 @@ const GONE = {
   ip: null,
   ips: [],
   state: "gone",
+  first_seen: null,
   private_address: true,
   person: "Bob",
 };

@@ -13,7 +13,8 @@ const RELEASE = "99.0+202701041200";
 test("the command pi shows a failure, resumes, restarts a Pi, starts and cancels", async (context) => {
   const office = RealOffice.empty(context);
   const updater = new StandInUpdater();
-  updater.now.newest = { version: RELEASE, released_s: Date.now() / 1_000 };
+  const nowS = Date.now() / 1_000;
+  updater.now.newest = { version: RELEASE, released_s: nowS, series_s: nowS };
   updater.begin(RELEASE, "0.1.0");
   updater.end("went_back", "lost_sensor");
   writeFileSync(join(office.folder, "status.json"), updater.status());

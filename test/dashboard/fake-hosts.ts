@@ -10,6 +10,7 @@ export function host(number: number, over: Partial<HostDocument> = {}): HostDocu
     ips: [ip],
     subnet: "10.0.0.0/22",
     state: "here",
+    first_seen: null,
     last_seen: "2026-11-21T09:30:00.000Z",
     private_address: false,
     seen_by: [],

@@ -16,15 +16,18 @@ const LOG_LINE = "TypeError: <b>the sensor</b> has no address";
 
 const WITHOUT_SOURCE: UpdaterStatus = {
   has_source: false,
+  failed_looks: 0,
   newest: null,
   needs_restart: false,
   trial: null,
   result: null,
 };
+const NOW_S = Math.floor(Date.now() / 1_000);
 /** A release has failed, and a newer one is too young for the office to take it by itself. */
 const AFTER_FAILURE: UpdaterStatus = {
   has_source: true,
-  newest: { version: "99.0.0", released_s: Math.floor(Date.now() / 1_000) },
+  failed_looks: 0,
+  newest: { version: "99.0.0", released_s: NOW_S, series_s: NOW_S },
   needs_restart: true,
   trial: null,
   result: {

@@ -97,7 +97,7 @@ export const hostSchema = v.object({
   subnet: described(v.nullable(v.string()), "Where it was seen last."),
   state: hostState,
   reason,
-  first_seen: optionalField(
+  first_seen: described(
     v.nullable(time),
     "Null if it was never seen. Also null for a reader who does not get `last_seen`.",
   ),

@@ -46,7 +46,7 @@ export function parseStatus(text: string): UpdaterStatus | undefined {
 
 /** The time from which the office may take a release by itself. */
 export function ripeWallMs(release: NonNullable<UpdaterStatus["newest"]>): Millis {
-  const { released_s: releasedS, series_s: seriesS = releasedS } = release;
+  const { released_s: releasedS, series_s: seriesS } = release;
   return Math.min(releasedS * SECOND_MS + RIPE_MS, seriesS * SECOND_MS + SERIES_MS_MAX);
 }
 
@@ -83,7 +83,7 @@ export class OwnUpdater {
     this.stepSinceMs ??= nowMs;
 
     const newest = status.has_source ? status.newest : null;
-    const isSourceLost = status.has_source && (status.failed_looks ?? 0) >= FAILED_LOOKS_MIN;
+    const isSourceLost = status.has_source && status.failed_looks >= FAILED_LOOKS_MIN;
     return {
       boot: this.boot,
       hasSource: Number(status.has_source),

@@ -58,11 +58,11 @@ export const updaterStatusSchema = v.object({
       /** Seconds since 1970: the source's signed date when this Pi first saw the version. */
       released_s: v.number(),
       /** The same for the first release in a quick series that this Pi lacks. */
-      series_s: v.optional(v.number()),
+      series_s: v.number(),
     }),
   ),
   /** How often in a row the source could not be reached, or had a wrong signature. */
-  failed_looks: v.optional(v.number()),
+  failed_looks: v.number(),
   /** A fix of the system takes effect only after a restart of the machine. */
   needs_restart: v.boolean(),
   /** Set from the start of the download until the result is there. */

@@ -88,6 +88,7 @@ const PHONE: HostDocument = {
   ips: ["192.0.2.11"],
   subnet: "192.0.2.0/24",
   state: "here",
+  first_seen: null,
   last_seen: instant(NOW_MS - 30 * MINUTE_MS),
   private_address: false,
   person: "Ana",

@@ -43,7 +43,7 @@ test("any result of the updater fits into a report", () => {
 });
 
 test("a Pi whose source was removed offers no release", () => {
-  const newest = { version: "2", released_s: 0 };
+  const newest = { version: "2", released_s: 0, series_s: 0 };
   const status = { ...new StandInUpdater().now, has_source: false, newest };
   const moment = { status, isAutomatic: true, nowMs: 0, wallMs: Date.UTC(2027, 0, 4) };
 

@@ -207,7 +207,7 @@ test("a hacked Pi names no version, and delays a rollout only until it is resume
 test("a version that the source does not have hides no release", async (context) => {
   const { last, pis, run, shown } = await threePis(context);
   await last.change([updateChange("30.0", "a")]);
-  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0 };
+  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0, series_s: 0 };
   await run();
   assert.equal((await shown()).available, null);
 
@@ -226,7 +226,8 @@ test("the office takes a release after seven days, on a working morning", async 
     await run(TURN_MS);
   };
   await goTo(0, 10);
-  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: mondayMs / 1000 };
+  for (const { updater } of pis)
+    updater.now.newest = { version: NEW, released_s: mondayMs / 1000, series_s: mondayMs / 1000 };
   await goTo(4, 10);
   const { available, automatic_from } = await shown();
   assert.deepEqual([available, automatic_from], [NEW, "2027-01-11T00:00:00.000Z"]);
@@ -244,7 +245,7 @@ test("the office takes a release after seven days, on a working morning", async 
 
 test("a cancelled version is not taken, until an administrator starts it again", async (context) => {
   const { first, last, pis, run, start, orders, alerts, shown } = await threePis(context);
-  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0 };
+  for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0, series_s: 0 };
   await start();
   first.updater.begin(NEW, OLD);
   await last.change(cancelChanges(await shown(), NEW));

@@ -8,6 +8,7 @@ export class StandInUpdater implements UpdaterFiles {
   readonly orders: string[] = [];
   now: UpdaterStatus = {
     has_source: true,
+    failed_looks: 0,
     newest: null,
     needs_restart: false,
     trial: null,
