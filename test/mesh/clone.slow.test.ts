@@ -5,6 +5,7 @@ import test from "node:test";
 import SQLite from "better-sqlite3";
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { fault } from "#base/problems/fault";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import type { MeshDocument } from "#office/nodes/schemas";
 import {
@@ -16,6 +17,7 @@ import {
   valueAt,
 } from "../support/cloned-office.ts";
 import type { NodeProcess } from "../support/node-process.ts";
+import { faultsOf } from "../support/problems.ts";
 import { until } from "../support/until.ts";
 import { mountsMissing } from "./store/store-own-mounts.ts";
 
@@ -74,7 +76,8 @@ async function cloneNoticed(office: ClonedOffice): Promise<readonly [NodeProcess
   const { original, copy, witnesses } = office;
   const id = await selfOf(original);
   for (const node of witnesses) {
-    assert.match((await cloneAlarm(node)) ?? "", /two Pis use the identity of original: /);
+    const [shared] = faultsOf(await cloneAlarm(node), "identity-shared");
+    assert.deepEqual(shared?.figures, { pi: "original" });
     assert.match(node.log, new RegExp(`^error two Pis use one identity.* node=${id}`, "m"));
   }
   const gaveWay = /^error another Pi runs with this Pi's identity; this one stops writing/m;
@@ -84,7 +87,7 @@ async function cloneNoticed(office: ClonedOffice): Promise<readonly [NodeProcess
   assert.ok(clone !== undefined);
   const stays = clone === copy ? original : copy;
   assert.match(stays.log, /^error another machine runs with a copy of this Pi's card/m);
-  assert.match((await cloneAlarm(clone)) ?? "", /another Pi has a copy of this card: run/);
+  assert.deepEqual(faultsOf(await cloneAlarm(clone), "card-copied"), [fault("card-copied")]);
   return [stays, clone];
 }
 

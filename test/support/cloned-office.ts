@@ -1,10 +1,11 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Fault } from "#base/problems/fault";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { MeshDocument } from "#office/nodes/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import type { NodeProcess } from "./node-process.ts";
-import { sentencesOf } from "./problems.ts";
+import { faultsOf } from "./problems.ts";
 import { RealOffice } from "./real-office.ts";
 import { until } from "./until.ts";
 
@@ -83,10 +84,12 @@ export async function agree(nodes: readonly NodeProcess[]): Promise<boolean> {
   );
 }
 
-/** The alert about a copied card, if there is one. */
-export async function cloneAlarm(node: NodeProcess): Promise<string | undefined> {
+/** The problems about a copied card, if there are any. */
+export async function cloneAlarm(node: NodeProcess): Promise<Fault[] | undefined> {
   const alerts = await node.get<AlertDocument[]>("/v1/alerts");
-  return sentencesOf(alerts, "card-copied", "identity-shared") || undefined;
+  const found = faultsOf(alerts, "card-copied", "identity-shared");
+
+  return found.length > 0 ? found : undefined;
 }
 
 /** The newest value of one of the original's sensors at a node. */

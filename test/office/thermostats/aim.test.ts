@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { Formats } from "#base/language/formats";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import type { ThermostatFacts, ThermostatPolicy } from "#office/thermostats/aim";
 import { aimOf, headStartMs, savingOf } from "#office/thermostats/aim";
-import { explainThermostat } from "#office/thermostats/shared/states";
 
 const POLICY: ThermostatPolicy = {
   mode: "heat",
@@ -57,53 +55,6 @@ test("a room that heats and cools shows the saving temperature of its season", (
   assert.deepEqual([shown(26), shown(26, { mode: "off" })], [16, 16]);
   assert.equal(shown(18, { mode: "cool" }), 28);
   assert.equal(shown(18, { mode: "off", frost: undefined }), 28);
-});
-
-test("the sentence says until when, by the office's clock", () => {
-  const saving = {
-    state: "saving",
-    modes: ["off", "heat"],
-    preset: "saving",
-    action: "idle",
-    temperature: 19.5,
-    setpoint: 16,
-    until: "2026-03-30T04:30:00Z",
-    time_zone: "Europe/Berlin",
-  } as const;
-  const at = (now: string, language: "en" | "pt" = "en") =>
-    explainThermostat(saving, new Formats(language), { nowMs: Date.parse(now), degrees: String });
-  assert.equal(at("2026-03-27T18:00:00Z"), "Saving until Monday 6:30.");
-  assert.equal(at("2026-03-27T18:00:00Z", "pt"), "A poupar até segunda-feira 6:30.");
-  assert.equal(at("2026-03-29T22:30:00Z"), "Saving until 6:30.");
-  assert.equal(at("2026-03-20T18:00:00Z"), "Saving until 2026-03-30 6:30.");
-});
-
-test("the sentence says what the devices do, also if the thermostat asks for something else", () => {
-  const working = {
-    state: "working",
-    modes: ["off", "heat"],
-    preset: "usual",
-    action: "idle",
-    temperature: 19.5,
-    setpoint: 21,
-    until: null,
-    time_zone: "UTC",
-  } as const;
-  const says = (over: Partial<Parameters<typeof explainThermostat>[0]>) =>
-    explainThermostat({ ...working, ...over }, new Formats("en"), { nowMs: 0, degrees: String });
-
-  assert.match(
-    says({ state: "off", action: "heating", override: "on-by-hand" }),
-    /^Heating, .*hand/,
-  );
-  assert.match(says({ action: "cooling", override: "on-by-hand" }), /^Cooling, .*hand/);
-  assert.match(says({ state: "off", action: "heating" }), /heating is still on/);
-  assert.match(says({ state: "window", action: "cooling" }), /cooling is still on/);
-  assert.match(says({ temperature: null, action: "heating" }), /heating is still on/);
-  assert.match(says({ temperature: null, override: "limited" }), /no fresh temperature/);
-  assert.match(says({ override: "off-by-hand" }), /^Paused: .* off by hand/);
-  assert.match(says({ state: "frost", override: "tripped" }), /^Paused: the protection/);
-  assert.match(says({ override: "limited" }), /^Heating to 21 only part of the time/);
 });
 
 test("a room without a fresh temperature has no frost and no head start", () => {

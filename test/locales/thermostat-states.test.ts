@@ -1,0 +1,104 @@
+// Checks which sentence explains a thermostat. Other tests compare the fields of its document.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import type { Catalogues } from "#base/language/catalogues";
+import { Formats } from "#base/language/formats";
+import { textsIn } from "#base/language/translate";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { explainThermostat, THERMOSTAT_STATES } from "#office/thermostats/shared/states";
+import { catalogueTexts } from "../support/catalogue-texts.ts";
+import { MemoryOffice } from "../support/memory-office.ts";
+
+type Thermostat = Parameters<typeof explainThermostat>[0];
+type SentenceName = keyof Catalogues["thermostat-states"]["sentences"];
+
+const WORKING: Thermostat = {
+  state: "working",
+  modes: ["off", "heat"],
+  preset: "usual",
+  action: "idle",
+  temperature: 19.5,
+  setpoint: 21,
+  until: null,
+  time_zone: "UTC",
+};
+const until = "1970-01-01T18:00:00Z";
+
+const CASES: readonly (readonly [SentenceName, Partial<Thermostat>])[] = [
+  ...THERMOSTAT_STATES.map((state) => [state, { state }] as const),
+  ["working_timed", { until }],
+  ["early_timed", { state: "early", until }],
+  ["saving_timed", { state: "saving", until }],
+  ["today", { state: "today", until }],
+  ["today-saving", { state: "today", preset: "saving" }],
+  ["working-booking", { for_booking: true }],
+  ["working-booking_timed", { for_booking: true, until }],
+  ["early-booking", { state: "early", for_booking: true }],
+  ["early-booking_timed", { state: "early", for_booking: true, until }],
+  ["off-cooling", { state: "off", modes: ["off", "cool"] }],
+
+  // The sentence says what the devices do, even if the thermostat asks for something else.
+  ["heating-by-hand", { state: "off", action: "heating", override: "on-by-hand" }],
+  ["cooling-by-hand", { action: "cooling", override: "on-by-hand" }],
+  ["still-heating", { state: "off", action: "heating" }],
+  ["still-heating", { temperature: null, action: "heating" }],
+  ["still-cooling", { state: "window", action: "cooling" }],
+  ["no-value", { temperature: null, override: "limited" }],
+  ["off-by-hand", { override: "off-by-hand" }],
+  ["tripped", { state: "frost", override: "tripped" }],
+  ["limited", { override: "limited" }],
+];
+
+test("each situation of a thermostat has its own sentence, with the setpoint and the end", () => {
+  for (const language of ["en", "pt"] as const) {
+    const t = textsIn(language, "thermostat-states");
+    const format = { nowMs: 0, degrees: String };
+
+    for (const [name, changes] of CASES) {
+      const sentence = explainThermostat({ ...WORKING, ...changes }, new Formats(language), format);
+
+      assert.equal(
+        sentence,
+        t(`sentences.${name}`, { setpoint: "21", time: "18:00", when: "18:00" }),
+      );
+      assert.doesNotMatch(sentence, /[{}]/);
+    }
+  }
+});
+
+test("the cases cover all sentences of the catalogue", () => {
+  const keys = [...catalogueTexts("en/thermostat-states.json").keys()];
+  const sentences = keys.filter((key) => key.startsWith("sentences."));
+
+  assert.deepEqual(new Set(CASES.map(([name]) => `sentences.${name}`)), new Set(sentences));
+});
+
+test("the sentence says until when, by the office's clock", () => {
+  const saving: Thermostat = {
+    ...WORKING,
+    state: "saving",
+    until: "2026-03-30T04:30:00Z",
+    time_zone: "Europe/Berlin",
+  };
+  const at = (now: string, language: "en" | "pt" = "en") =>
+    explainThermostat(saving, new Formats(language), { nowMs: Date.parse(now), degrees: String });
+
+  assert.match(at("2026-03-27T18:00:00Z"), /Monday\D* 6:30/);
+  assert.match(at("2026-03-27T18:00:00Z", "pt"), /segunda-feira\D* 6:30/);
+  assert.match(at("2026-03-20T18:00:00Z"), /2026-03-30\D* 6:30/);
+
+  const today = textsIn("en", "thermostat-states")("sentences.saving_timed", { when: "6:30" });
+  assert.equal(at("2026-03-29T22:30:00Z"), today);
+});
+
+test("the API explains a thermostat in English and in °C", async (context) => {
+  const outputs = "outputs: [{ name: heater, kind: heating, platform: simulated_switch }]";
+  const pi = await new MemoryOffice(context).add("lab-0", "lab", outputs);
+  pi.measure(19);
+
+  const { because } = await pi.call<ThermostatDocument>("PUT /v1/thermostats/lab", { usual: 21 });
+
+  const t = textsIn("en", "thermostat-states");
+  assert.equal(because, t("sentences.working_timed", { setpoint: "21 °C", when: "18:00" }));
+});
