@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Formats } from "#base/language/formats";
+import { textsIn } from "#base/language/translate";
 import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { PROBLEM_TYPES, rulesOf } from "#base/problems/problem-types";
@@ -9,7 +10,12 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/t
 import { AlertNews } from "#integrations/alerts/alert-news";
 import type { IntegrationContext } from "#integrations/context";
 import { harmless, type Notifier } from "#integrations/notifier";
+import { problemTitle } from "#office/alerts/shared/title";
+import { pattern } from "../support/catalogue-texts.ts";
+import { sentenceOf } from "../support/problems.ts";
+import { ALERT, alertMessage, SOLVED, solvedMessage } from "./alert-messages.ts";
 
+const english = textsIn("en", "alert-messages");
 const STEP_MS = 10 * SECOND_MS;
 const ROOMS = [
   { room: "east", name: "East", floor: "1" },
@@ -81,10 +87,9 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
   return { office, during, freeze, hearOf };
 }
 
-for (const [language, solved] of [
-  ["en", /^Solved: /],
-  ["pt", /^Resolvido: /],
-] as const) {
+for (const language of ["en", "pt"] as const) {
+  const t = textsIn(language, "alert-messages");
+
   test(`each type is announced after its time, and then solved (${language})`, async () => {
     for (const [type, { example, announceAfterMs }] of Object.entries(PROBLEM_TYPES)) {
       const one = problem({ type, figures: example });
@@ -98,10 +103,10 @@ for (const [language, solved] of [
       const reader = { formats: new Formats(language), degrees: (degC: number) => `${degC} °C` };
       const sentence = problemSentence(one, language, reader);
       assert.ok(alert.endsWith(harmless(sentence)), `${type}: ${alert}`);
-      assert.match(alert, one.subject.kind === "office" ? /office|escritório/ : /Thing/, type);
+      assert.ok(alert.includes(one.subject.kind === "office" ? t("office") : "Thing"), type);
       const [end = "", ...later] = await during(5 * MINUTE_MS);
-      assert.match(end, solved, type);
-      assert.doesNotMatch(end, /removed from|faz parte/, type);
+      assert.ok(end.startsWith(`${t("solved")}: `), type);
+      assert.ok(!end.includes(t("removed")), type);
       assert.deepEqual([...more, ...later], [], type);
     }
   });
@@ -110,7 +115,7 @@ for (const [language, solved] of [
 test("a type of a newer Pi is announced with that Pi's sentence", async () => {
   const newer = problem({ type: "fan-stuck", figures: {}, text: "its fan is stuck: clean it" });
   assert.deepEqual(await destination({}, "pt").during(4 * MINUTE_MS, newer), [
-    "Precisa de atenção: Thing (Lab): its fan is stuck: clean it",
+    `${textsIn("pt", "alert-messages")("alert")}: Thing (Lab): its fan is stuck: clean it`,
   ]);
 });
 
@@ -144,7 +149,7 @@ test("short failures are one message, and solved after half an hour without one"
     heard.push(...(await during(MINUTE_MS, STOPPED)), ...(await during(10 * MINUTE_MS)));
   }
   assert.equal(heard.length, 1);
-  assert.deepEqual(await during(21 * MINUTE_MS), ["Solved: Thing (Lab): back in contact"]);
+  assert.deepEqual(await during(21 * MINUTE_MS), [solvedMessage("Thing (Lab)", "contact")]);
 });
 
 test("a failure that lasts is told once more, whatever was said before", async () => {
@@ -157,7 +162,7 @@ test("a failure that lasts is told once more, whatever was said before", async (
       await during(failing * MINUTE_MS, STOPPED);
       await during(working * MINUTE_MS);
     }
-    assert.match((await during(4 * MINUTE_MS, STOPPED)).join("|"), /^Needs attention[^|]*$/);
+    assert.match((await during(4 * MINUTE_MS, STOPPED)).join("|"), pattern`^${ALERT}[^|]*$`);
     assert.deepEqual(await during(HOUR_MS, STOPPED), []);
   }
 });
@@ -177,7 +182,9 @@ test("an effect is told with its cause, and alone only if it outlives that", asy
   const paused = fault("thermostat-paused");
   assert.equal((await during(9 * MINUTE_MS, STOPPED, problem(paused, STOPPED.id))).length, 1);
   assert.deepEqual(await during(MINUTE_MS / 2, problem(paused)), []);
-  assert.match((await during(MINUTE_MS, problem(paused))).join(), /^Needs attention: Thing: its/);
+  assert.deepEqual(await during(MINUTE_MS, problem(paused)), [
+    alertMessage("Thing", sentenceOf("thermostat-paused")),
+  ]);
 });
 
 test("a device that fails with its Pi is an effect, and one that fails later is not", async () => {
@@ -190,7 +197,7 @@ test("a device that fails with its Pi is an effect, and one that fails later is 
   await late.during(9 * MINUTE_MS, STOPPED);
   const paused = problem(fault("thermostat-paused"), STOPPED.id);
   assert.deepEqual(await late.during(9 * MINUTE_MS, STOPPED, paused, failing), [
-    "Needs attention: Thing (Lab): no answer",
+    alertMessage("Thing (Lab)", "no answer"),
   ]);
 });
 
@@ -266,10 +273,13 @@ test("a problem that returns must be gone for longer, until a day has passed", a
 
 test("a message names the floor that several failures share, and notifies nobody", async () => {
   const said = async (...all: readonly Problem[]) =>
-    (await destination().during(4 * MINUTE_MS, ...all)).join().replace("Needs attention: ", "");
+    (await destination().during(4 * MINUTE_MS, ...all)).join().replace(`${ALERT} `, "");
   const first = device("a", "east");
   assert.equal(await said(first), "a (East): off");
-  assert.equal(await said(first, device("b", "east")), "a (East), b (East), on floor 1: off");
+  assert.equal(
+    await said(first, device("b", "east")),
+    english("lineOnFloor", { names: "a (East), b (East)", floor: "1", text: "off" }),
+  );
   assert.equal(await said(first, device("b", "west")), "a (East), b (West): off");
   assert.equal(await said(device("@all", "", "https://a/secret")), "@ all: (address)");
 });
@@ -284,28 +294,29 @@ test("a removed subject is solved soon, also if its problem came and went", asyn
   await during(2 * MINUTE_MS);
   assert.equal((await during(2 * MINUTE_MS, STOPPED)).length, 1);
   office.seen = [];
-  assert.deepEqual(await during(2 * MINUTE_MS), ["Solved: Thing (Lab): removed from the office"]);
+  assert.deepEqual(await during(2 * MINUTE_MS), [solvedMessage("Thing (Lab)", "removed")]);
 });
 
 test("a long message is shortened", async () => {
   const devices = (details: readonly string[]) =>
     details.map((detail, at) => device(`d${at}`, "", detail));
   assert.deepEqual(await destination().during(4 * MINUTE_MS, ...devices(Array(8).fill("off"))), [
-    "Needs attention: d0, d1, d2, d3, d4, and 3 more: off",
+    alertMessage(`d0, d1, d2, d3, d4, ${english("more", { count: 3 })}`, "off"),
   ]);
   const [text = ""] = await destination().during(4 * MINUTE_MS, ...devices([..."abcdefghijkl"]));
-  assert.match(text, /^Needs attention:\n(d\d: \w\n){9}and 3 more$/);
+  assert.match(text, pattern`^${ALERT}\n(d\d: \w\n){9}${english("more", { count: 3 })}$`);
 });
 
 test("nothing is solved while this Pi can't tell", async () => {
   const { office, during } = destination();
-  await during(4 * MINUTE_MS, problem(fault("disk-low", { free_mb: 1 })));
+  const diskLow = problem(fault("disk-low", { free_mb: 1 }));
+  await during(4 * MINUTE_MS, diskLow);
   office.canTell = false;
   assert.deepEqual(await during(60 * MINUTE_MS), []);
   office.canTell = true;
-  assert.deepEqual(await during(2 * MINUTE_MS), [
-    'Solved: Thing (Lab): this is over: "Thing has little space"',
-  ]);
+
+  const over = english("over", { title: problemTitle(diskLow, "en") });
+  assert.deepEqual(await during(2 * MINUTE_MS), [`${SOLVED} Thing (Lab): ${over}`]);
 });
 
 test("a row of new problems does not hold the first one back", async () => {

@@ -1,8 +1,9 @@
 import type { TestContext } from "node:test";
 import { MINUTE_MS } from "#base/time/time";
+import { sentenceOf } from "../support/problems.ts";
 import { meshOf, type Node } from "./chat-office.ts";
 
-export const LOST = "lost contact: check its power and network";
+export const LOST = sentenceOf("pi-lost");
 export const named = ({ pi }: Node) => `${pi.host.name} (Room ${pi.host.name.slice(3)})`;
 
 /** `after` lets minutes pass, and returns the messages of that time. */

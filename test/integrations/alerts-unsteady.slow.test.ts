@@ -4,6 +4,8 @@ import { fault } from "#base/problems/fault";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { deliveryOf } from "#integrations/delivery";
 import { ADDRESS } from "../office/control/plug-office.ts";
+import { pattern } from "../support/catalogue-texts.ts";
+import { alertMessage, SOLVED, solvedMessage } from "./alert-messages.ts";
 import { LOST, named, officeOf } from "./alert-office.ts";
 
 const OFF_S = 150;
@@ -40,7 +42,7 @@ for (const { unsteady, plugAt, diesS } of CASES) {
       if (second === diesS + 300) assert.equal(count("heater (Lab)"), 1, texts.join("|"));
       await office.run(10 * SECOND_MS);
     }
-    const counts = [count(`${named(weak)}: ${LOST}`), count("heater (Lab)"), count("Solved")];
+    const counts = [count(`${named(weak)}: ${LOST}`), count("heater (Lab)"), count(SOLVED)];
     assert.deepEqual(counts, [1, 1, 0], texts.join("|"));
   });
 }
@@ -51,7 +53,7 @@ test("with two of three Pis off, the third says so within five minutes", async (
   for (const { pi } of dead) pi.kill("powerCut");
   // One error of the destination does not mean that this Pi is cut off.
   nodes[2].sends = [{ outcome: "later", reason: "HTTP 500" }];
-  assert.deepEqual(await after(5), [`Needs attention: ${dead.map(named).join(", ")}: ${LOST}`]);
+  assert.deepEqual(await after(5), [alertMessage(dead.map(named).join(", "), LOST)]);
 });
 
 test("a lone Pi that gets errors from the destination keeps trying", async (context) => {
@@ -59,7 +61,7 @@ test("a lone Pi that gets errors from the destination keeps trying", async (cont
   const [lone, dead] = nodes;
   dead.pi.kill("powerCut");
   lone.sends = Array(6).fill(deliveryOf({ status: 503, headers: {}, body: "" }));
-  assert.deepEqual(await after(7), [`Needs attention: ${named(dead)}: ${LOST}`]);
+  assert.deepEqual(await after(7), [alertMessage(named(dead), LOST)]);
 });
 
 test("a Pi that was cut off sends what is still true when it is back", async (context) => {
@@ -84,9 +86,9 @@ test("a destination that was down for all Pis gets each message once", async (co
   dead.pi.kill("powerCut");
   assert.deepEqual(await after(15), []);
   for (const node of nodes) node.sends = [];
-  assert.deepEqual(await after(12), [`Needs attention: ${named(dead)}: ${LOST}`]);
+  assert.deepEqual(await after(12), [alertMessage(named(dead), LOST)]);
   await dead.pi.start();
-  assert.deepEqual(await after(5), [`Solved: ${named(dead)}: back in contact`]);
+  assert.deepEqual(await after(5), [solvedMessage(named(dead), "contact")]);
 });
 
 test("a plug that dies long after its Pi is announced too", async (context) => {
@@ -96,10 +98,10 @@ test("a plug that dies long after its Pi is announced too", async (context) => {
   await pi.addDevices({ outputs: [HEATER] });
   await after(1);
   pi.kill("powerCut");
-  assert.deepEqual(await after(5), [`Needs attention: ${named(nodes[0])}: ${LOST}`]);
+  assert.deepEqual(await after(5), [alertMessage(named(nodes[0]), LOST)]);
 
   plug.cutPower(60 * MINUTE_MS);
-  assert.match((await after(5)).join("|"), /^Needs attention: heater \(Lab\): [^|]*$/);
+  assert.match((await after(5)).join("|"), pattern`^${alertMessage("heater (Lab)", "")}[^|]*$`);
 });
 
 test("an announcer that restarts all the time holds no alert back", async (context) => {
@@ -112,5 +114,5 @@ test("an announcer that restarts all the time holds no alert back", async (conte
     await pi.start();
     heard.push(...(await after(1)));
   }
-  assert.deepEqual(heard, [`Needs attention: ${named(dead)}: ${LOST}`]);
+  assert.deepEqual(heard, [alertMessage(named(dead), LOST)]);
 });

@@ -9,6 +9,9 @@ import { calendarsFeature } from "#office/calendars/feature";
 import { ServedOutputs } from "#office/control/served-outputs";
 import { removalChanges } from "#office/devices/changes";
 import { subnetTable } from "#office/network/tables";
+import { pattern, textPattern } from "../support/catalogue-texts.ts";
+import { problemPattern, sentenceOf } from "../support/problems.ts";
+import { ALERT, alertMessage, SOLVED, solvedMessage } from "./alert-messages.ts";
 import { LOST, named, officeOf } from "./alert-office.ts";
 import { meshOf, type Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";
@@ -32,10 +35,13 @@ test("a cut-off announcer that reaches the chat says what it sees, as the others
     others.map(({ pi }) => pi),
   );
   const said = [named(first), others.map(named).join(", ")];
-  const expected = said.map((names) => `Needs attention: ${names}: ${LOST}`);
+  const expected = said.map((names) => alertMessage(names, LOST));
   assert.deepEqual((await after(5)).sort(), expected.sort());
   heal();
-  assert.match((await after(5)).join("|"), /^Solved: (pi-\d \(Room \d\). ){3}back in contact$/);
+  assert.match(
+    (await after(5)).join("|"),
+    pattern`^${SOLVED} (pi-\d \(Room \d\). ){3}${textPattern("alert-messages", "contact")}$`,
+  );
 });
 
 test("of two Pis, the one without a network has no old news when it is back", async (context) => {
@@ -43,12 +49,12 @@ test("of two Pis, the one without a network has no old news when it is back", as
   const [first, second] = nodes;
   const heal = office.cut([first.pi], [second.pi]);
   first.sends = Array(100).fill({ outcome: "later", reason: "no answer" });
-  assert.deepEqual(await after(4), [`Needs attention: ${named(first)}: ${LOST}`]);
+  assert.deepEqual(await after(4), [alertMessage(named(first), LOST)]);
   // It reaches the chat before it reaches the other Pi.
   first.sends = [];
   assert.deepEqual(await after(1.5), []);
   heal();
-  assert.deepEqual(await after(4), [`Solved: ${named(first)}: back in contact`]);
+  assert.deepEqual(await after(4), [solvedMessage(named(first), "contact")]);
 });
 
 test("a power cut repeats nothing, and removing a Pi ends its alert", async (context) => {
@@ -59,7 +65,7 @@ test("a power cut repeats nothing, and removing a Pi ends its alert", async (con
   await powerCut();
   assert.deepEqual(await after(4), []);
   for (const node of [first, second]) remove(node, dead);
-  assert.deepEqual(await after(2), [`Solved: ${named(dead)}: removed from the office`]);
+  assert.deepEqual(await after(2), [solvedMessage(named(dead), "removed")]);
 });
 
 test("an alert tells no secret, and removing the announcer repeats nothing", async (context) => {
@@ -69,7 +75,10 @@ test("an alert tells no secret, and removing the announcer repeats nothing", asy
     faults: () => [fault("store-failing", { reason: "@all https://a/b " })],
   });
   second.pi.context.run({ faults: () => [fault("recovery-key-unsaved")] });
-  const said = `Needs attention: ${named(second)}: it can't write (@ all (address) ): check the disk`;
+  const said = alertMessage(
+    named(second),
+    sentenceOf("store-failing", { reason: "@ all (address) " }),
+  );
   assert.deepEqual(await after(4), [said]);
   first.pi.kill();
   remove(second, first);
@@ -94,10 +103,10 @@ test("a flapping device does not flood, and a dead broker is one cause", async (
     faults.clear();
     heard.push(...(await after(2)));
   }
-  const begun = "Needs attention: fan (Room 1): no answer: check it";
-  assert.deepEqual(heard, [begun, "Solved: fan (Room 1): working again", begun]);
+  const begun = alertMessage("fan (Room 1)", "no answer: check it");
+  assert.deepEqual(heard, [begun, solvedMessage("fan (Room 1)", "working"), begun]);
   await pi.change(removalChanges("fan"));
-  assert.deepEqual(await after(2), ["Solved: fan (Room 1): removed from the office"]);
+  assert.deepEqual(await after(2), [solvedMessage("fan (Room 1)", "removed")]);
   pi.context.run({ faults: () => [fault("broker-unreachable", { reason: "no answer" })] });
   assert.equal((await after(4)).length, 1);
   faults.set("lamp", fault("device-without-broker", { reason: "no answer" }));
@@ -110,9 +119,12 @@ test("an announcer with a full disk repeats nothing, and says when it is over", 
   pi.host.disk.fail("full");
   // Only the state file is on the failing disk here, and readings alone reach it seldom.
   subnetTable.set(pi.context, "10.0.0.0/24", { role: "off", macs: [], sweptUpTo: 0 });
-  assert.match((await after(5)).join("|"), /^Needs attention: [^|]*check the disk$/);
+  assert.match(
+    (await after(5)).join("|"),
+    pattern`^${ALERT} [^|]*${problemPattern("store-failing", { reason: /[^|]*/ })}$`,
+  );
   pi.host.disk.fail(undefined);
-  assert.match((await after(3)).join("|"), /^Solved: [^|]*$/);
+  assert.match((await after(3)).join("|"), pattern`^${SOLVED} [^|]*$`);
 });
 
 test("one failed fetch of a calendar is no alert, and a lasting failure is one line", async (context) => {
@@ -122,7 +134,7 @@ test("one failed fetch of a calendar is no alert, and a lasting failure is one l
   await pi.change([calendarChange("room-1", "https://calendar.example/hush")]);
   assert.deepEqual(await after(6), []);
   assert.deepEqual(await after(7), [
-    "Needs attention: Room 1: can't read its calendar, because it is gone",
+    alertMessage("Room 1", sentenceOf("calendar-failing", { reason: "it is gone" })),
   ]);
 });
 

@@ -14,6 +14,7 @@ import { harmless, textOf } from "#integrations/notifier";
 import { askFeature } from "#office/ask/feature";
 import { phoneChange } from "#office/people/changes";
 import { settingsFeature } from "#office/settings/feature";
+import { en } from "../office/ask/answer-patterns.ts";
 import { kitchenPi } from "../support/api-harness.ts";
 
 /** Answers chat questions in an office with one person in it. */
@@ -59,7 +60,7 @@ test("answers contain names only if this is configured, and notify nobody", asyn
     assert.doesNotMatch(named, /Ana|Silva/);
     assert.match(named.replaceAll("\u200d", ""), /Ana Silva/, question);
   }
-  assert.match(await reply(""), /^You can ask about/);
+  assert.match(await reply(""), en("help"));
   assert.match(await reply("kitchen temp"), /^Kitchen: [\d.]+ degrees/);
 });
 

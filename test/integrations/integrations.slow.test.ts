@@ -3,6 +3,7 @@ import { createHmac } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import test, { type TestContext } from "node:test";
 import { isDeepStrictEqual } from "node:util";
+import { en } from "../office/ask/answer-patterns.ts";
 import { until } from "../support/until.ts";
 import { FakeMattermost } from "./chat-mattermost.ts";
 import { FakeSlack } from "./chat-slack.ts";
@@ -104,7 +105,7 @@ async function answered({ slack, mattermost, nodes }: IntegrationsOffice): Promi
   slack.mention("where is &lt;@ana&gt; <!channel>");
   await until("more", async () => slack.posts.length > 2 && mattermost.posts.length > 1);
   const texts = slack.posts.map(({ text }) => text);
-  assert.equal(texts.filter((text) => /you need permission/.test(text)).length, 2);
+  assert.equal(texts.filter((text) => en("peopleWithheld").test(text)).length, 2);
   assert.doesNotMatch(texts.join(), /Ana|@\w|<[!@]/);
   assert.match(mattermost.posts[1]?.message ?? "", /watercooler target kitchen temperature 21/);
   const rooms = (await first?.text("/v1/rooms/kitchen")) ?? "";

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { MINUTE_MS } from "#base/time/time";
+import { pattern, textPattern } from "../support/catalogue-texts.ts";
+import { sentenceOf } from "../support/problems.ts";
+import { ALERT, SOLVED } from "./alert-messages.ts";
 import { meshOf } from "./chat-office.ts";
 
 /** Some Pis, with the announcer, go off in the course of a minute, and come back in another. */
@@ -19,13 +22,16 @@ export async function floorLosesPower(context: TestContext, count: number, dead:
   }
   await office.run(5 * MINUTE_MS);
   assert.deepEqual(texts.map(namedIn), [dead], texts.join("\n"));
-  assert.match(texts[0] ?? "", /^Needs attention: pi-.*: lost contact: check its power/);
+  assert.match(texts[0] ?? "", pattern`^${ALERT} pi-.*: ${sentenceOf("pi-lost")}`);
   for (const pi of floor) {
     await pi.start();
     await office.run(pauseMs);
   }
   await office.run(4 * MINUTE_MS);
   assert.deepEqual(texts.map(namedIn), [dead, dead], texts.join("\n"));
-  assert.match(texts[1] ?? "", /^Solved: pi-.*: back in contact$/);
+  assert.match(
+    texts[1] ?? "",
+    pattern`^${SOLVED} pi-.*: ${textPattern("alert-messages", "contact")}$`,
+  );
   context.diagnostic(texts.join(" | "));
 }

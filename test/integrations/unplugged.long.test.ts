@@ -5,7 +5,9 @@ import { MINUTE_MS } from "#base/time/time";
 import type { SelfDocument } from "#office/status/schemas";
 import { GuideOffice, guideOfficeMissing } from "../support/guide-office.ts";
 import type { Host } from "../support/lan.ts";
+import { sentenceOf } from "../support/problems.ts";
 import { until } from "../support/until.ts";
+import { alertMessage, solvedMessage } from "./alert-messages.ts";
 
 const WEBHOOK = `require("node:http").createServer(async (request, response) => {
   console.log(await require("node:stream/consumers").text(request));
@@ -48,8 +50,8 @@ test("an unplugged Pi is one message, and one when it is back, also if it was th
   for (const pi of [announcer, other]) {
     const name = `pi-${pi.number} (Room ${pi.number})`;
     office.unplug(pi);
-    await arrived(`Needs attention: ${name}: lost contact: check its power and network`);
+    await arrived(alertMessage(name, sentenceOf("pi-lost")));
     office.plugIn(pi);
-    await arrived(`Solved: ${name}: back in contact`);
+    await arrived(solvedMessage(name, "contact"));
   }
 });

@@ -4,6 +4,8 @@ import { HOUR_MS } from "#base/time/time";
 import { answerQuestion } from "#office/ask/ask";
 import type { AskedPerson, AskView } from "#office/ask/view";
 import type { HostDocument } from "#office/network/schemas";
+import { pattern } from "../../support/catalogue-texts.ts";
+import { en, opening, pt } from "./answer-patterns.ts";
 import { OFFICE, PRINTER } from "./office.ts";
 
 async function ask(question: string, over: Partial<AskView>): Promise<string> {
@@ -27,23 +29,27 @@ test("a person whom no Pi could see is unknown with the reason, and never away",
   ];
   for (const question of questions) {
     const answer = await ask(question, { people: [ZOE], rooms: LAB });
-    assert.match(answer, /Zoe.*: no working Pi is in the device's subnet\./, question);
+    assert.match(answer, pattern`Zoe.*${en("reasonNoPi")}`, question);
     assert.doesNotMatch(answer, /not in|left|nobody|everybody|no registered|^Yes|^No\./i, question);
   }
 
   const portuguese = await ask("a zoe está cá", { people: [ZOE] });
-  assert.match(portuguese, /^Não sei se Zoe está cá: não há nenhum Pi a funcionar/);
+  assert.match(portuguese, opening(pt("personUnsure", { person: "Zoe", why: pt("reasonNoPi") })));
 });
 
 test("unknown people are listed apart from those who are in or away", async () => {
   const people = [...OFFICE.people, ZOE];
-  assert.match(await ask("who is away", { people }), /^Not in: Marta [^Z]*\nI can't tell for Zoe/);
-  assert.match(await ask("who is in", { people }), /^2 people .*I can't tell for Zoe/s);
+  const unsure = en("peopleUnsure", { people: "Zoe" });
+  const away = en("awayList", { people: /Marta [^Z]*/ });
+  const present = en("peopleIn", { count: "2 people" });
+
+  assert.match(await ask("who is away", { people }), pattern`^${away}[^Z]*\n${unsure}`);
+  assert.match(await ask("who is in", { people }), pattern`^${present}[^]*${unsure}`);
 });
 
 test("the public learns neither who is unknown, nor a host or a subnet", async () => {
   const view = { people: [ZOE], rooms: LAB, audience: "public" } as const;
-  assert.match(await ask("is anybody in", view), /can't tell for some registered phones/);
+  assert.match(await ask("is anybody in", view), en("phonesUnsure"));
   for (const question of ["who is in", "is the printer online", "ip of the printer", "subnets"]) {
     assert.doesNotMatch(await ask(question, view), /Zoe|192\.0|Kitchen printer/, question);
   }
@@ -56,10 +62,13 @@ test("the public learns neither who is unknown, nor a host or a subnet", async (
 test("a host is here, gone or unknown", async () => {
   const about = (over: Partial<HostDocument>) =>
     ask("is the printer online", { devices: [{ ...PRINTER, ...over }] });
-  assert.match(await about({ state: "gone" }), /It is not on the network\. Last seen \d\d:\d\d\.$/);
+  assert.match(
+    await about({ state: "gone" }),
+    pattern`${en("deviceGone")} ${en("seenLast", { when: /\d\d:\d\d/ })}$`,
+  );
   assert.match(
     await about({ state: "unknown", reason: "never-seen", last_seen: null, ip: null, ips: [] }),
-    /no known IP address\. I don't know whether .*: no Pi has ever seen the device\.$/,
+    pattern`${en("deviceWithoutIp")} ${en("deviceUnsure", { why: en("reasonNeverSeen") })}$`,
   );
   assert.match(await about({ private_address: true }), /:20 \(private address\)/);
 });

@@ -10,6 +10,8 @@ import { phrasesOf } from "#office/ask/languages/language";
 import { Parser } from "#office/ask/reading/parse";
 import { RULES } from "#office/ask/reading/rules";
 import type { AskView } from "#office/ask/view";
+import { pattern } from "../../support/catalogue-texts.ts";
+import { en } from "./answer-patterns.ts";
 import { OFFICE } from "./office.ts";
 
 // A time as people write it, and as the answer names it. It is Tuesday, 24 November 2026, 15:30.
@@ -79,7 +81,11 @@ test("a question about the past never gets a value of now", async () => {
   for (const question of asked.flatMap((one) => rooms.map((room) => one.replace("ROOM", room)))) {
     const { answer: text, sources } = await answerQuestion(question, forgetful);
     assert.equal(sources, undefined, `${question}: ${text}`);
-    assert.match(text, /^I don't (know|understand)/, question);
+    assert.match(
+      text,
+      pattern`^(${en("noData")}|${en("notUnderstood")}|${en("notKnown")})`,
+      question,
+    );
   }
 });
 

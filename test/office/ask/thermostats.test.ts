@@ -1,7 +1,17 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { AnswerDocument } from "#office/ask/schemas";
+import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { en, opening, pt } from "./answer-patterns.ts";
+
+/** Matches the part of an answer that says what the thermostat does. */
+function thermostatSays(
+  name: "off" | "today" | "working_timed" | "saving_timed",
+  figures = {},
+): RegExp {
+  return en("thermostat", { why: textPattern("thermostat-states", `sentences.${name}`, figures) });
+}
 
 test("answers about a target say until when it lasts, and what the thermostat does", async (context) => {
   const outputs = "outputs: [{ name: heater, kind: heating, platform: simulated_switch }]";
@@ -12,24 +22,51 @@ test("answers about a target say until when it lasts, and what the thermostat do
     (await pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURIComponent(question)}`)).answer;
   const set = (body: object) => pi.call("PUT /v1/thermostats/lab", body);
 
-  assert.match(await ask("target in the lab"), /no target for lab\. Thermostat: Off\./);
-  assert.match(await ask("set the lab to 22"), /\nIt lasts until midnight\. .* lab usual 22$/);
-  await set({ usual: 21 });
-  assert.equal(
+  assert.match(
     await ask("target in the lab"),
-    "Lab: the usual target is 21 degrees. Thermostat: 21 degrees for working hours until 18:00. " +
-      "Now: 21 degrees.",
+    pattern`${en("targetNone", { room: "lab" })} ${thermostatSays("off")}`,
   );
+  assert.match(
+    await ask("set the lab to 22"),
+    pattern`\n${en("setToday", { slug: "lab", value: 22 })}$`,
+  );
+  await set({ usual: 21 });
+
+  const usual = en("targetUsual", { room: "Lab", value: "21 degrees" });
+  const working = thermostatSays("working_timed", { setpoint: "21 degrees", when: "18:00" });
+  const now = en("targetNow", { value: "21 degrees" });
+  assert.match(await ask("target in the lab"), pattern`^${usual} ${working} ${now}$`);
+
   await pi.call("PUT /v1/targets/lab/temperature", { value: 22 });
-  assert.match(await ask("target in the lab"), /target is 22 degrees, set by .* until midnight/);
+  assert.match(
+    await ask("target in the lab"),
+    opening(en("target", { value: "22 degrees" }), thermostatSays("today")),
+  );
   await set({ preset: "schedule" });
   await pi.setOffice({ week: { monday: "closed" } });
-  assert.match(await ask("target in the lab"), /Thermostat: Saving until Tuesday 8:00\./);
-  assert.match(await ask("qual é o alvo do lab"), /habitual .* A poupar até terça-feira 8:00\./);
-  assert.match(await ask("põe o lab a 22"), /\nVale até à meia-noite\./);
+  assert.match(
+    await ask("target in the lab"),
+    thermostatSays("saving_timed", { when: "Tuesday 8:00" }),
+  );
+  assert.match(
+    await ask("qual é o alvo do lab"),
+    opening(
+      pt("targetUsual"),
+      textPattern(
+        "thermostat-states",
+        "sentences.saving_timed",
+        { when: "terça-feira 8:00" },
+        "pt",
+      ),
+    ),
+  );
+  assert.match(await ask("põe o lab a 22"), pt("setToday"));
   await set({ mode: "off" });
-  assert.match(await ask("set the lab to 22"), /\nThe thermostat is off\. .* lab mode heat$/);
-  assert.match(await ask("põe o lab a 22"), /\nO termóstato está desligado\./);
+  assert.match(
+    await ask("set the lab to 22"),
+    pattern`\n${en("setWhileOff", { slug: "lab", mode: "heat" })}$`,
+  );
+  assert.match(await ask("põe o lab a 22"), pt("setWhileOff"));
 });
 
 test("a visitor may do what the answers about the AC offer", async (context) => {
@@ -61,12 +98,15 @@ test("a visitor may do what the answers about the AC offer", async (context) => 
     assert.equal(await follow(question), "cool 23");
     assert.equal(await follow("turn off the AC in the lab"), "off");
   }
-  assert.equal((await ask("cool the hall to 23")).answer, "I know of no cooling in hall.");
+  assert.match(
+    (await ask("cool the hall to 23")).answer,
+    pattern`^${en("outputMissing", { output: "cooling", rooms: "hall" })}$`,
+  );
   assert.match((await ask("should I turn the AC on in the lab")).answer, /^Yes\. Lab: 27/);
-  assert.match((await ask("turn the AC on for 2 hours")).answer, /as an administrator/);
+  assert.match((await ask("turn the AC on for 2 hours")).answer, en("switchHow"));
 
   await pi.setOffice({ week: { monday: "closed" } });
   assert.equal(await follow("turn the AC on"), "cool usual");
   await pi.setOffice({ access: { visitors: "view" } });
-  assert.match((await ask("turn the AC off")).answer, /You need permission/);
+  assert.match((await ask("turn the AC off")).answer, en("needsLink"));
 });

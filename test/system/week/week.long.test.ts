@@ -7,7 +7,10 @@ import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { card, launch, skip } from "../../dashboard/chromium.ts";
 import { removePi } from "../../dashboard/remove-pi.ts";
 import { sendPassword, signedIn, signIn } from "../../dashboard/sign-in.ts";
+import { ALERT, alertMessage, SOLVED, solvedMessage } from "../../integrations/alert-messages.ts";
+import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { devicesOf } from "../../support/devices.ts";
+import { sentenceOf } from "../../support/problems.ts";
 import { Building } from "./building.ts";
 import { Reader } from "./reader.ts";
 import { MOTION, PASSWORD, setUp, THERMOMETER } from "./set-up.ts";
@@ -15,13 +18,12 @@ import { MONDAY_MS } from "./time.ts";
 
 const LOOSE =
   "no 1-Wire thermometer: check the 4.7 kohm pull-up, and dtoverlay=w1-gpio in config.txt";
-const STUCK =
-  "temperature has been exactly 18.5 for over 24 h: it is stuck, so the value is not used: " +
-  "unplug it for a moment, or replace it";
-const LOW = "its battery is low (10 %): replace it";
-const SILENT = "it has been silent for over 15 min: check its battery or power, and its range";
-const LOST = "lost contact: check its power and network";
-const LEFT = "its Pi was removed: choose another Pi for it, or remove it";
+const STUCK = sentenceOf("sensor-stuck", { kind: "temperature", value: 18.5, stuck_s: 86_400 });
+const LOW = sentenceOf("battery-low", { percent: 10 });
+const SILENT = sentenceOf("sensor-silent", { silent_s: 900 });
+const LOST = sentenceOf("pi-lost");
+const LEFT = sentenceOf("device-without-pi");
+const WORKING = textPattern("alert-messages", "working");
 /** An alert is sent after three minutes, or a little later together with others. */
 const ALERT_MINUTES = 6;
 
@@ -53,21 +55,21 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     building.faults.set(kitchen, "loose").set(hall, 18.5);
     await time.skipTo("Mon 11:30");
     await time.pass(ALERT_MINUTES);
-    nora.isTold(`Needs attention: thermometer (Kitchen): ${LOOSE}`);
+    nora.isTold(alertMessage("thermometer (Kitchen)", LOOSE));
     await nora.reads(hall, "#/room/kitchen", "no update for", "Not working", onPage(LOOSE));
 
     await time.skipTo("Mon 16:30");
     building.faults.delete(kitchen);
     await time.skipTo("Mon 17:30");
     await time.pass(ALERT_MINUTES);
-    nora.isTold("Solved: thermometer (Kitchen): working again");
+    nora.isTold(solvedMessage("thermometer (Kitchen)", "working"));
     assertGap(await nora.reportOn(hall, "kitchen"), 6);
   });
 
   await week.test("Tuesday: the hall's thermometer has been stuck for a day", async () => {
     await time.skipTo("Tue 12:00");
     await time.pass(ALERT_MINUTES);
-    nora.isTold(`Needs attention: thermometer (Hall): ${STUCK}`);
+    nora.isTold(alertMessage("thermometer (Hall)", STUCK));
     await nora.reads(hall, "", "No data from Hall", /18\.5 °C no update for/);
   });
 
@@ -77,14 +79,14 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     building.atWindow.battery = 10;
     await time.skipTo("Tue 13:00");
     await time.pass(ALERT_MINUTES);
-    nora.isTold(`Needs attention: window (Studio): ${LOW}`);
+    nora.isTold(alertMessage("window (Studio)", LOW));
     const stuck = `thermometer is stuck Hall ${onPage(STUCK)}`;
     await nora.reads(hall, "#/problems", stuck, `window needs a battery Studio ${onPage(LOW)}`);
 
     building.atWindow.battery = 0;
     await time.skipTo("Tue 16:00");
     await time.pass(ALERT_MINUTES);
-    nora.isTold(`Needs attention: window (Studio): ${SILENT}`);
+    nora.isTold(alertMessage("window (Studio)", SILENT));
     await nora.reads(
       hall,
       "#/room/studio",
@@ -130,9 +132,15 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.pass(ALERT_MINUTES);
     const [solved = "", ...more] = building.messages.splice(0);
     assert.deepEqual(more, []);
-    assert.match(solved, /^Solved:\n/);
-    assert.match(solved, /^(?=.*thermometer \(Hall\))(?=.*window \(Studio\)).*: working again$/m);
-    assert.match(solved, /^window \(Studio\): the battery is fine again$/m);
+    assert.match(solved, pattern`^${SOLVED}\n`);
+    assert.match(
+      solved,
+      pattern`\n(?=.*thermometer \(Hall\))(?=.*window \(Studio\)).*: ${WORKING}(\n|$)`,
+    );
+    assert.match(
+      solved,
+      pattern`\nwindow \(Studio\): ${textPattern("alert-messages", "battery")}(\n|$)`,
+    );
     // The stuck value counts only for the day that it took to notice it, of 18 working hours.
     const row = await nora.reportOn(hall, "hall");
     assertGap(row, 29.5);
@@ -146,11 +154,11 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     // Here both halves still reach the channel, and neither can know that the other one runs.
     const messages = building.messages.splice(0);
     assert.equal(
-      messages.filter((text) => text.includes("Lab: its thermostat is paused")).length,
+      messages.filter((text) => text.includes(`Lab: ${sentenceOf("thermostat-paused")}`)).length,
       1,
     );
     const lostPis = messages.flatMap((text) => {
-      assert.ok(text.startsWith("Needs attention:") && text.includes(LOST), text);
+      assert.ok(text.startsWith(ALERT) && text.includes(LOST), text);
       return text.match(/\w+-pi/g);
     });
     assert.deepEqual(lostPis.sort(), ["hall-pi", "kitchen-pi", "lab-pi", "meeting-pi"]);
@@ -164,7 +172,10 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Thu 13:00");
     for (const pi of [kitchen, meeting]) pi.network = "office";
     await time.pass(ALERT_MINUTES);
-    assert.match(building.messages.splice(0).join(), /^Solved: (\S+ \S+ ){4}back in contact$/);
+    assert.match(
+      building.messages.splice(0).join(),
+      pattern`^${SOLVED} (\S+ \S+ ){4}${textPattern("alert-messages", "contact")}$`,
+    );
     for (const pi of [hall, kitchen]) {
       await nora.reads(pi, "", "4 of 4 Pis online", "Target 23.0°", "Atelier");
     }
@@ -178,7 +189,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Thu 22:00");
     await meeting.powerOff();
     await time.pass(ALERT_MINUTES);
-    nora.isTold(`Needs attention: meeting-pi (Meeting): ${LOST}`);
+    nora.isTold(alertMessage("meeting-pi (Meeting)", LOST));
     await time.skipTo("Fri 08:30");
     await nora.reads(hall, "", "3 of 4 Pis online", "Sensor offline", "Unknown for Nora");
     const page = await nora.open(hall, "#/pis/meeting-pi");
@@ -189,8 +200,8 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await page.close();
     await time.pass(ALERT_MINUTES);
     const [solved, left = "", ...more] = building.messages.splice(0).sort().reverse();
-    assert.deepEqual([solved, ...more], ["Solved: meeting-pi (Meeting): removed from the office"]);
-    assert.match(left, new RegExp(`^Needs attention: (motion|thermometer|, ){3}: ${LEFT}$`));
+    assert.deepEqual([solved, ...more], [solvedMessage("meeting-pi (Meeting)", "removed")]);
+    assert.match(left, pattern`^${ALERT} (motion|thermometer|, ){3}: ${LEFT}$`);
     await nora.reads(hall, "#/problems", "3 of 3 Pis online", onPage(LEFT));
   });
 
@@ -218,7 +229,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.pass(ALERT_MINUTES);
     assert.match(
       building.messages.splice(0).join(),
-      /^Solved: (\w+ \(Meeting\). ){2}working again$/,
+      pattern`^${SOLVED} (\w+ \(Meeting\). ){2}${WORKING}$`,
     );
     await nora.reads(spare, "", "4 of 4 Pis online", /Meeting Presence Free Temperature 2\d\.\d/);
   });
@@ -245,7 +256,10 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       await time.pass(ALERT_MINUTES);
       const [summary = "", ...more] = building.messages.splice(0);
       assert.deepEqual(more, []);
-      assert.match(summary, /^The office from 2027-03-01 to 2027-03-07:/);
+      assert.match(
+        summary,
+        pattern`^${textPattern("findings", "summary", { first: "2027-03-01", last: "2027-03-07" })}`,
+      );
       await nora.reads(spare, "#/report", "It was too cold in Hall", "Atelier");
       // The power cut, and the hours between the theft and the new Pi.
       const row = await nora.reportOn(spare, "meeting", "last-week");
