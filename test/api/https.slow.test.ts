@@ -8,7 +8,7 @@ import { keptRootSeed } from "#trust/keys/root-key-file";
 import { assertFailed, folder, run, start, writeConfig } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
-import { sentencesOf } from "../support/problems.ts";
+import { faultsOf } from "../support/problems.ts";
 import { until } from "../support/until.ts";
 
 function configIn(dir: string, https: object): string {
@@ -44,8 +44,8 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   const seed = keptRootSeed(join(dir, "data")) ?? assert.fail();
   const key = { authorization: `Bearer ${base64urlnopad.encode(seed)}` };
   const alerts = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/alerts", key)).body);
-  const expiry = async (ca: string) => sentencesOf(await alerts(ca), "certificate-expiring");
-  assert.match(await expiry(old), /^the certificate expires on .*: renew it/);
+  const expiry = async (ca: string) => faultsOf(await alerts(ca), "certificate-expiring");
+  assert.equal((await expiry(old)).length, 1);
 
   const statusAt = async (host: string) => (await ask(port, old, "/v1/node", { host })).status;
   assert.equal(await statusAt("pi.office.example"), 200);
@@ -69,12 +69,12 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   copyFileSync(renewed.certificate_file, files.certificate_file);
   node.child.kill("SIGHUP");
   await until("the refusal", () => /refused: api.https: .* is not the key of/.test(node.stderr));
-  assert.match(sentencesOf(await alerts(old), "configuration-refused"), /the old one is used/);
+  assert.equal(faultsOf(await alerts(old), "configuration-refused").length, 1);
 
   copyFileSync(renewed.key_file, files.key_file);
   node.child.kill("SIGHUP");
   await until("the reload", () => node.stderr.includes("reloaded the configuration"));
-  assert.equal(await expiry(readFileSync(renewed.certificate_file, "utf8")), "");
+  assert.deepEqual(await expiry(readFileSync(renewed.certificate_file, "utf8")), []);
 });
 
 test("missing, unreadable and mismatched files are mistakes in the configuration", async (context) => {

@@ -24,7 +24,7 @@ import {
   run,
   start,
 } from "../support/cli-harness.ts";
-import { sentencesOf } from "../support/problems.ts";
+import { faultsOf } from "../support/problems.ts";
 import { inRepository } from "../support/repository.ts";
 import { assertWithin, until } from "../support/until.ts";
 
@@ -133,7 +133,7 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   await until("the adopted sensor measures in its room", async () => Boolean(await hasValue()));
   const contact = async () => (await device("show", "window")).stdout;
   await until("the window is heard", async () => /kitchen-pi.* 86 %/.test(await contact()));
-  assert.equal(sentencesOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low"), "");
+  assert.deepEqual(faultsOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low"), []);
 
   // This host never talks to a Pi, so only the search finds it.
   const speaker = async () => (await get<HostDocument[]>("/v1/network?ip=192.0.2.6"))[0];

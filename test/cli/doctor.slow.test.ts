@@ -6,6 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
 import { problemOf } from "#base/problems/problem";
+import { pattern } from "../support/catalogue-texts.ts";
 import {
   fakeNode,
   folder,
@@ -15,6 +16,7 @@ import {
   SELF,
   writeConfig,
 } from "../support/cli-harness.ts";
+import { sentenceOf } from "../support/problems.ts";
 
 interface Finding {
   readonly check: string;
@@ -99,11 +101,12 @@ test("doctor: fails for what stops the Pi, and warns of the office's other probl
   assert.equal(warned.code, 0, "these are only warnings");
   assert.match(warned.stdout, /^ok +pi +works$/m);
   assert.match(warned.stdout, /^warn +device +climate in lab: i2c-1 hangs: turn it off and on$/m);
-  assert.match(warned.stdout, /^warn +pi +attic: lost contact: check its power and network$/m);
+  assert.match(warned.stdout, pattern`\nwarn +pi +attic: ${sentenceOf("pi-lost")}\n`);
 
   const failed = await doctor([store]);
   assert.equal(failed.code, 1);
-  assert.match(failed.stdout, /^fail +pi +lab: it can't write \(full\): check the disk$/m);
+  const cannotWrite = sentenceOf("store-failing", { reason: "full" });
+  assert.match(failed.stdout, pattern`(^|\n)fail +pi +lab: ${cannotWrite}\n`);
 });
 
 test("doctor: asks the configured node, and says why it refuses", async (context) => {

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { fetchAsRoot } from "../support/administrator.ts";
+import { pattern, textPattern } from "../support/catalogue-texts.ts";
 import {
   assertFailed,
   assertNoTrace,
@@ -82,7 +83,9 @@ test("commands with a real node, then Ctrl-C", async (context) => {
   const report = async (...args: string[]) =>
     (await run(["report", "--node", api, ...args])).stdout;
   // The room did not exist last week.
-  const empty = /^The office from \d{4}-.*There are no readings.*\nAll rooms.*warm above 77 °F/s;
+  const summary = textPattern("findings", "summary", { first: /\d{4}-.*/ });
+  const noData = textPattern("findings", "noData");
+  const empty = pattern`^${summary}[^]*${noData}[^]*\nAll rooms[^]*warm above 77 °F`;
   assert.match(await report(), empty);
   assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,,/);
   const set = await run(["target", "lab", "temperature", "70F", "--data", join(dir, "data")]);

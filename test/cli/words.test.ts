@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { textsIn } from "#base/language/translate";
 import { unreachable } from "#cli/client";
 import { ago, bytes, localTime, quantity, whyText } from "#cli/format";
 import { nodeUrl } from "#cli/node-url";
@@ -89,7 +90,8 @@ test("the error for an expired certificate says to renew it", () => {
 });
 
 test("explanations have the temperatures in the office's unit", () => {
-  const because = "The temperature is 18.4 °C, and the target is 21 °C.";
+  const t = textsIn("en", "output-reasons");
+  const because = t("target", { kind: "temperature", value: "18.4 °C", target: "21 °C" });
   const reason = {
     type: "beyond",
     kind: "temperature",
@@ -97,12 +99,12 @@ test("explanations have the temperatures in the office's unit", () => {
     limit: 20,
     target: 21,
   } as const;
-  const inFahrenheit = "The temperature is 65.1 °F, and the target is 69.8 °F.";
+  const inFahrenheit = t("target", { kind: "temperature", value: "65.1 °F", target: "69.8 °F" });
   assert.equal(whyText({ reason, because }, "on", "F"), inFahrenheit);
   assert.equal(whyText({ reason, because }, "on", "C"), because);
   const byHand = {
     reason: { type: "by-hand", who: "5 °C" },
-    because: "5 °C switched it on.",
+    because: t("by-hand-on", { who: "5 °C" }),
   } as const;
   assert.equal(whyText(byHand, "on", "F"), byHand.because, "a name is no temperature");
 });

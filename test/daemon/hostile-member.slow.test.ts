@@ -7,6 +7,7 @@ import { signChange } from "#api/client/changes";
 import { toHex } from "#base/bytes/bytes";
 import type { SignedChange, Signer } from "#base/change";
 import { isRemoval } from "#base/change";
+import { fault } from "#base/problems/fault";
 import { SeededRandom } from "#base/random";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { tables } from "#daemon/features";
@@ -16,7 +17,7 @@ import { targetTable } from "#office/rooms/tables";
 import { SIM_RECOVERY_KEY, simSign, simSigner } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { signAt, simSigning } from "../support/office-site.ts";
-import { sentencesOf } from "../support/problems.ts";
+import { faultsOf } from "../support/problems.ts";
 
 /** All that anybody on the office's network may write, unless a setting says otherwise. */
 const FOR_VISITORS = ["target", "thermostat", "phone"];
@@ -146,7 +147,7 @@ for (const visitors of ["view", "use"] as const) {
 test("readers apply the visitors' bounds, and only a plain forgery names its Pi", async (context) => {
   const { office, honest, evil, genuine } = await attacked(context, "use");
   const [lab = evil] = honest;
-  const forgery = () => sentencesOf(lab.context.faults(), "change-forged");
+  const forgery = () => faultsOf(lab.context.faults(), "change-forged");
   const write = async (key: string, value: Uint8Array | undefined) => {
     evil.context.mesh.write(key, value, "durable");
     await office.run(3 * SECOND_MS);
@@ -160,9 +161,9 @@ test("readers apply the visitors' bounds, and only a plain forgery names its Pi"
   }
   const { key, current } = genuine.find(({ table }) => table.name === "setting") ?? assert.fail();
   await write(key, encodeSigned(signAt(evil.context, { key }, revoked)));
-  assert.equal(forgery(), "");
+  assert.deepEqual(forgery(), []);
   await write(key, encodeSigned({ ...current, json: undefined }));
-  assert.match(forgery(), /^evil-pi forged a change/);
+  assert.deepEqual(forgery(), [fault("change-forged", { pi: "evil-pi" })]);
   await write(key, undefined);
-  assert.equal(forgery(), "");
+  assert.deepEqual(forgery(), []);
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { ReadingDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import type { HealthDocument } from "#office/status/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
-import { sentencesOf } from "../support/problems.ts";
+import { problemPattern, sentencesOf } from "../support/problems.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { failCard, fill, mountCard, mountTmpfs, replaceCard } from "../support/small-disks.ts";
 import { until } from "../support/until.ts";
@@ -35,13 +35,13 @@ const TROUBLES = {
     mount: () => mountTmpfs(disk, "3m"),
     begin: () => fill(filler),
     end: () => rmSync(filler),
-    detail: /^it can't write \(full\): check the disk/,
+    detail: problemPattern("store-failing", { reason: "full" }),
   },
   "read-only": {
     mount: () => mountCard(image, disk),
     begin: () => failCard(disk),
     end: () => replaceCard(image, disk),
-    detail: /^it can't write \(read-only\): check the disk/,
+    detail: problemPattern("store-failing", { reason: "read-only" }),
   },
 };
 const { mount, begin, end, detail } = TROUBLES[trouble as keyof typeof TROUBLES];

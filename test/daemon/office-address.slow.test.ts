@@ -14,7 +14,7 @@ import { removePi } from "../dashboard/remove-pi.ts";
 import { GuideOffice, guideOfficeMissing, OFFICE_URL, OWNER } from "../support/guide-office.ts";
 import { type Host, ip } from "../support/lan.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
-import { sentencesOf } from "../support/problems.ts";
+import { problemPattern, sentencesOf } from "../support/problems.ts";
 import { assertWithin, until } from "../support/until.ts";
 
 const skip = guideOfficeMissing();
@@ -166,7 +166,10 @@ test("a new office on the network leaves the name to the one that had it", { ski
   await until("it takes another name", () => /^http:\/\/watercooler-\w{4}\.local$/.test(url()));
   // The answer over IPv6, with a link-local address, can arrive first.
   await until("it names a Pi of the older office", () =>
-    /^10\.77\.0\.[1-3] answers to watercooler\./.test(nameTaken(newcomer)),
+    problemPattern("office-name-taken", {
+      address: /10\.77\.0\.[1-3]/,
+      host: /watercooler\.\S+/,
+    }).test(nameTaken(newcomer)),
   );
   assert.equal(office.resolve(new URL(url()).hostname), newcomer.address);
   for (const pi of office.working) {
@@ -186,7 +189,10 @@ test("the Pis take their name back from a false answer, and report it", { skip }
   const [pi = assert.fail()] = office.working;
   const { page } = await office.open("/#/problems");
   await once(office.runOnLaptop(FALSE_ANSWER), "exit");
-  const says = /10\.77\.0\.66 answers to watercooler\.local/;
+  const says = problemPattern("office-name-taken", {
+    address: "10.77.0.66",
+    host: "watercooler.local",
+  });
   await page.getByText(says).first().waitFor();
   await screenshot(page, "name-taken");
   assert.match(nameTaken(pi), says);

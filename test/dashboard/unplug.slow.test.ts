@@ -5,6 +5,7 @@ import type { Browser, Page } from "playwright-core";
 import type { DemoDocument } from "#demo/schemas";
 import type { OutputDocument } from "#office/control/schemas";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
+import { textPattern } from "../support/catalogue-texts.ts";
 import { processesWith, run, start } from "../support/cli-harness.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
 import { launch, PHONE, screenshot, skip, WALL, waitForText } from "./chromium.ts";
@@ -75,8 +76,8 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
     await button(phone, "Unplug open-space-pi").click();
     await page.locator(".mesh-links [data-new]").first().waitFor({ state: "attached" });
     for (const one of [page, phone]) {
-      await caption(one, /^meeting-room-pi serves your page now/);
-      await caption(one, /^All 4 running Pis agreed/);
+      await caption(one, textPattern("demo", "serving", { pi: "meeting-room-pi" }));
+      await caption(one, textPattern("demo", "agreed", { count: 4 }));
     }
     assert.equal(await page.evaluate("window.sameDocument"), true);
     assert.deepEqual(processesWith(`${data}/open-space-pi.yaml`), []);
@@ -87,7 +88,7 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
 
   await step(context, "she cuts, sets a target in each half, heals, and all agree", async () => {
     await button(page, "Cut the network in two").click();
-    await caption(page, /each half worked on its own/);
+    await caption(page, textPattern("demo", "halvesAgreed"));
     await page.getByText("5 Pis, 2 connections, 1 offline").waitFor();
     await waitForText(page.locator('[data-pi="lab-pi"]'), /Working in half 2/);
     await page.getByText(/(kitchen|lab)-pi switches the lab's heater\. Its half has/).waitFor();
@@ -112,8 +113,8 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
     await screenshot(page, "demo-cut");
 
     await button(page, "Heal the network").click();
-    await caption(page, /^All 4 running Pis agreed after \d+\.\d\ss/);
-    await caption(page, /^Lab: the later target won\. It is 24\.0/);
+    await caption(page, textPattern("demo", "agreed", { count: 4, span: /\d+\.\d\ss/ }));
+    await caption(page, textPattern("demo", "targetWon", { room: "Lab", target: /24\.0.*/ }));
     for (const { name, api } of nodes.slice(1)) {
       const { value } = await get<RoomTargetDocument>(`${api}/v1/targets/lab/temperature`);
       assert.equal(value, 24, name);
@@ -146,9 +147,9 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
       await button(page, `Unplug ${name}`).click();
       await button(page, `Plug in ${name}`).waitFor();
     }
-    await caption(page, /^reception-pi serves your page now/);
+    await caption(page, textPattern("demo", "serving", { pi: "reception-pi" }));
     await page.reload();
-    await caption(page, /the last Pi knew that it is alone/);
+    await caption(page, textPattern("demo", "alone"));
     assert.ok(await button(page, "Unplug reception-pi").isDisabled());
     assert.equal(await power("reception-pi", false), 409);
     assert.equal(processesWith(data).length, 1);

@@ -7,6 +7,7 @@ import { textOrEmpty } from "#base/optional-file";
 import type { UpdatesDocument } from "#office/updates/schemas";
 import type { UpdaterStatus } from "#office/updates/updater-status";
 import { OLIVIA } from "../support/administrator.ts";
+import { pattern, textPattern } from "../support/catalogue-texts.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { accessibilityIssues, launch, screenshot, skip, waitForText } from "./chromium.ts";
@@ -69,13 +70,16 @@ test("updates on the page of the Pis", { skip }, async (context) => {
   await context.test("without an answer, the page says that it does not know", async () => {
     await page.route("**/v1/updates", (route) => route.abort());
     await page.goto(`${lab.api}/#/pis`);
-    await waitForText(panel(page, "Updates"), /Unknown whether there are updates/);
+    await waitForText(panel(page, "Updates"), textPattern("updates", "unknown"));
     await page.unroute("**/v1/updates");
   });
 
   await context.test("a visitor reads why the update stopped, but not the log", async () => {
     await page.reload();
-    await waitForText(stopped, /Went back to the former version: lab-pi.*A wired sensor/);
+    await waitForText(
+      stopped,
+      pattern`${textPattern("updates", "states.went-back")}: lab-pi.*A wired sensor`,
+    );
     assert.equal(await page.getByText(LOG_LINE).count(), 0);
   });
 
@@ -100,7 +104,10 @@ test("updates on the page of the Pis", { skip }, async (context) => {
     await waitForText(panel(page, "99.0.0 is available"), /starts by itself/);
     await press(page, "Update");
     const running = panel(page, "Updating to 99.0.0");
-    await waitForText(running, /0 of 2.*Started by Olivia.*No source of releases: hall-pi/);
+    await waitForText(
+      running,
+      pattern`0 of 2.*Started by Olivia.*${textPattern("updates", "states.no-source")}: hall-pi`,
+    );
     await screenshot(page, "updates-running");
   });
 

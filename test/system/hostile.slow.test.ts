@@ -15,7 +15,7 @@ import { makeRootKey } from "#trust/keys/root-key";
 import { makeCredentials, makeP256Credentials, openAs } from "../mesh/links/link-certificates.ts";
 import { MeshMember } from "../support/mesh-member.ts";
 import type { NodeProcess } from "../support/node-process.ts";
-import { sentencesOf } from "../support/problems.ts";
+import { faultsOf } from "../support/problems.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
@@ -225,7 +225,7 @@ test("hostile input over real sockets does not harm a node", async (t) => {
   });
   // A Pi that is asked for its problems publishes them, so this can't be a part of the attack.
   const problems = await a.get<AlertDocument[]>("/v1/alerts");
-  assert.match(sentencesOf(problems, "pi-blocked"), /sent invalid messages/);
+  assert.notDeepEqual(faultsOf(problems, "pi-blocked"), []);
 
   const old = await newest();
   await harmless("an old entry again, pushed", RECEIVED, "gossip", async () => {

@@ -4,11 +4,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname, join } from "node:path";
 import test from "node:test";
+import { fault } from "#base/problems/fault";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { fetchAsRoot } from "../../support/administrator.ts";
 import { folder, PROGRAM, writeConfig } from "../../support/cli-harness.ts";
 import { freePorts } from "../../support/node-process.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 import { type ServedNode, serve } from "./service-node.ts";
 
@@ -53,7 +54,7 @@ function rewrite(node: ServedNode, change: object): void {
 }
 
 const refusalAt = async (node: Parameters<typeof read>[0]) =>
-  sentencesOf(await read<AlertDocument[]>(node, "/v1/alerts"), "configuration-refused");
+  faultsOf(await read<AlertDocument[]>(node, "/v1/alerts"), "configuration-refused");
 
 test("a service reports its state to systemd, and reloads", { skip }, async (context) => {
   const node = await serve(context, office({ node: { name: "desk", room: "lab" } }), WATCHDOG_MS);
@@ -105,7 +106,7 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
     assert.match(node.status, problem);
     assert.match(node.log, problem);
     assert.equal(node.api, api);
-    assert.match(await refusalAt(node), /the old one is used: .*systemctl status/);
+    assert.deepEqual(await refusalAt(node), [fault("configuration-refused")]);
     assert.equal((await read<{ room: string }>(node, "/v1/node")).room, "kitchen");
     writeFileSync(node.config, good);
   });
@@ -131,7 +132,7 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
   await context.test("after it is fixed, it takes effect and the error disappears", async () => {
     rewrite(node, { data: join(node.config, "..", "data") });
     await node.reload();
-    assert.equal(await refusalAt(node), "");
+    assert.deepEqual(await refusalAt(node), []);
     assert.doesNotMatch(node.status, /refused/);
   });
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { problemSentence } from "#base/problems/sentence";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
 import { bluetoothDriver } from "#firmware-bridge/bluetooth/driver";
@@ -29,7 +28,7 @@ function listening(more: Partial<Parameters<typeof bluetoothDriver>[0]> = {}) {
   const told: (number | string | undefined)[] = [];
   const stop = driver.listen({
     hear: ({ values }) => told.push(values[0]?.value),
-    fail: (found) => told.push(problemSentence(found, "en")),
+    fail: (found) => told.push(found.type),
   });
   /** The values and problems that the driver reports for these packets. */
   const send = (...packets: Advertisement[]) => {
@@ -63,10 +62,14 @@ test("a driver hears only its own address, and switches the radio off at its end
 });
 
 test("problems with a key say what to do", () => {
-  assert.match(String(listening().send(locked(1))), /enter its key/);
-  assert.match(String(listening({ password: "short" }).send()), /key is wrong/);
-  assert.match(String(listening({ password: "0".repeat(32) }).send(locked(1))), /key is wrong/);
-  assert.match(String(listening({ password: KEY }).send(thermometer(mac, 9))), /does not encrypt/);
+  assert.deepEqual(listening().send(locked(1)), ["bluetooth-key-missing"]);
+  assert.deepEqual(listening({ password: "short" }).send(), ["bluetooth-key-wrong"]);
+  assert.deepEqual(listening({ password: "0".repeat(32) }).send(locked(1)), [
+    "bluetooth-key-wrong",
+  ]);
+  assert.deepEqual(listening({ password: KEY }).send(thermometer(mac, 9)), [
+    "bluetooth-key-unused",
+  ]);
 });
 
 test("recorded and forged packets do not undo a newer one, but a restart counts", () => {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { problemSentence } from "#base/problems/sentence";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import { parseDiscovery } from "#firmware-bridge/mqtt/discovery-message";
@@ -52,7 +51,7 @@ function rig() {
         const words = values.map(({ kind, value }) => `${kind} ${value}`).sort();
         said.push([...words, ...(battery !== undefined ? [`${battery} %`] : [])].join(", "));
       },
-      fail: (found) => said.push(problemSentence(found, "en")),
+      fail: (found) => said.push(found.type),
     });
     return () => said.splice(0);
   };
@@ -172,17 +171,17 @@ test("a sensor says that it is offline, removed or without a broker, and recover
   assert.equal(await after(20), "");
   broker.publish("zigbee2mqtt/desk", { temperature: 19 });
   broker.publish("zigbee2mqtt/bridge/state", { state: "offline" });
-  assert.match(await after(20), /^temperature 19; it is offline/);
+  assert.equal(await after(20), "temperature 19; device-offline");
   broker.publish("zigbee2mqtt/bridge/state", { state: "online" });
   await check();
   assert.deepEqual(desk(), [""], "the last values hold after a short outage");
   broker.refused.add(pi);
-  assert.match(await after(600), /^can't use the MQTT broker/);
+  assert.equal(await after(600), "device-without-broker");
   broker.refused.clear();
   broker.retained.clear();
-  assert.match(await after(1), /^it has not reported since/);
+  assert.equal(await after(1), "sensor-awaited");
   broker.publish("homeassistant/sensor/0x00124b0000000001/temperature/config", "", "retained");
-  assert.match(await after(20), /^the broker does not announce it/);
+  assert.equal(await after(20), "device-unannounced");
 });
 
 test("a new sensor starts with what the search has heard, unless that may have changed", async () => {

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
 import type { MqttClient } from "mqtt";
+import { fault } from "#base/problems/fault";
 import { messageOf } from "#base/time/deadline";
 import { systemTimers } from "#base/time/timers";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
@@ -18,6 +19,7 @@ import { MqttOutput } from "#firmware-bridge/outputs/mqtt";
 import { UrlOutput } from "#firmware-bridge/outputs/url";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { Mosquitto, noMosquitto, PASSWORD, USER } from "../../integrations/mosquitto.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { LATER_SENSORS } from "../../support/stand-ins/wifi-sensors.ts";
@@ -39,7 +41,10 @@ for (const model of MODELS) {
     } finally {
       served.stop();
     }
-    await assert.rejects(driver.read(), /connection refused.*: check its power/);
+    await assert.rejects(
+      driver.read(),
+      problemPattern("device-unreachable", { reason: /.*connection refused.*/ }),
+    );
   });
 }
 
@@ -138,7 +143,7 @@ test("mqtt: only the device's report confirms, not the broker", {
   const driver = new MqttOutput(ZIGBEE, { openBroker: new BrokerConnection(() => account).open });
   context.after(() => driver.close());
   const state = async () => (await driver.read?.())?.state;
-  await assert.rejects(state, /the office has no MQTT broker/);
+  await assert.rejects(state, { fault: fault("device-needs-broker") });
   account = { ...account, url: broker.url };
   await assert.rejects(state, /refused the login/);
   account = { ...account, password: PASSWORD };

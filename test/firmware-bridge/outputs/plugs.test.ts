@@ -5,6 +5,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { PlugConfig } from "#firmware-bridge/outputs/plug";
 import { TasmotaOutput } from "#firmware-bridge/outputs/tasmota";
 import { ManualClock } from "../../support/manual-time.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { driverFor, MODELS } from "./plug-driver.ts";
@@ -67,7 +68,10 @@ for (const model of MODELS) {
     await driver.switch("off", 0);
     assert.equal((await driver.read()).state, "on");
     plug.cutPower(3 * SECOND_MS);
-    await assert.rejects(driver.read(), /no answer from 192.0.2.50/);
+    await assert.rejects(
+      driver.read(),
+      problemPattern("device-unreachable", { address: "192.0.2.50" }),
+    );
     clock.advance(5 * SECOND_MS);
     const { state, uptimeMs, cause } = await driver.read();
     assert.deepEqual([state, uptimeMs, cause], ["off", 2_000, causeOf("restart")]);
@@ -140,8 +144,10 @@ for (const model of MODELS) {
     await driver.read();
     lan.swap(HERE, THERE);
     for (const one of [driver, open({ mac: "A8-03-2A-BE-54-DC" })]) {
-      await assert.rejects(one.switch("on", TIMER_MS), /another device has the address 192.0.2.50/);
-      await assert.rejects(one.read(), /another device/);
+      await assert.rejects(one.switch("on", TIMER_MS), {
+        fault: fault("device-address-taken", { address: "192.0.2.50" }),
+      });
+      await assert.rejects(one.read(), problemPattern("device-address-taken"));
     }
     assert.deepEqual([stranger.changes, stranger.revision], [[], 0]);
   });
@@ -165,10 +171,14 @@ for (const model of MODELS) {
       [1_000, true],
     ] as const) {
       clock.advance(waitMs);
-      await assert.rejects(driver.switch("on", TIMER_MS), /refuses the login: check its password/);
+      await assert.rejects(driver.switch("on", TIMER_MS), {
+        fault: fault("device-password-wrong"),
+      });
       assert.equal(plug.requests.splice(0).length > 0, isAsked);
     }
-    await assert.rejects(open({ password: undefined }).read(), /refuses the login/);
+    await assert.rejects(open({ password: undefined }).read(), {
+      fault: fault("device-password-wrong"),
+    });
   });
 
   test(`${model}: an answer that only looks like success is a failure`, async () => {

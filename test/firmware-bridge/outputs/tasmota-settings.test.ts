@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
+import { fault } from "#base/problems/fault";
 import { MINUTE_MS } from "#base/time/time";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
@@ -36,7 +37,9 @@ test("an old Tasmota with WebLog 0 names that setting, and not its password", as
   for (const options of [{}, { password: "secret" }]) {
     const { plug, driver } = setUp(options);
     plug.tasmota.needsWebLog = true;
-    await assert.rejects(driver.read(), /enter "WebLog 2" in its console/);
+    await assert.rejects(driver.read(), {
+      fault: fault("plug-setting-wrong", { command: "WebLog 2" }),
+    });
     plug.tasmota.needsWebLog = false;
     assert.equal((await driver.read()).state, "off");
   }
@@ -47,5 +50,7 @@ test("a Tasmota with its HTTP API off ends the connection, and that setting is n
   context.after(() => server.close());
   await once(server, "listening");
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await assert.rejects(driverFor("tasmota", { address }).read(), /enter "SetOption128 1"/);
+  await assert.rejects(driverFor("tasmota", { address }).read(), {
+    fault: fault("plug-setting-wrong", { command: "SetOption128 1" }),
+  });
 });

@@ -11,7 +11,7 @@ import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
 import { type PushedValue, PushSensor } from "#firmware-bridge/sensors/push";
 import { createSensor } from "#firmware-bridge/sensors/sensors";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
-import { sentenceOfHealth } from "../../support/problems.ts";
+import { problemPattern, sentenceOfHealth } from "../../support/problems.ts";
 import { settle } from "../../support/settle.ts";
 import { MemoryDevice } from "../../support/stand-ins/byte-stream.ts";
 import { MemoryHeader } from "../../support/stand-ins/gpio.ts";
@@ -154,7 +154,7 @@ test("a script that stops has its last value marked as stale, and its sensor say
       [121_000, 0],
     ],
   );
-  assert.match(problem(), /^no values for over 2 min: .* set update_interval/);
+  assert.match(problem(), problemPattern("sensor-without-values", { silent_s: "2 min" }));
 });
 
 test("a script may send seldom if it says so, and motion may be silent", async () => {

@@ -13,6 +13,7 @@ import {
   probeEsphome,
 } from "#firmware-bridge/wifi/esphome";
 import { ManualClock } from "../../support/manual-time.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 
 const MAC = "06:35:69:ab:f6:79";
@@ -111,7 +112,10 @@ test("another device is not switched, nor one that does not know the key", async
   const { switchFor, isFree } = await serve(context);
   await assert.rejects(switchFor({ mac: "06:00:00:00:00:01" }).switch("on", 0), /another device/);
   for (const password of [KEY, "no key"]) {
-    await assert.rejects(switchFor({ password }).switch("on", 0), /does not use this encryption/);
+    await assert.rejects(
+      switchFor({ password }).switch("on", 0),
+      problemPattern("board-key-unused"),
+    );
   }
   await isFree();
 });

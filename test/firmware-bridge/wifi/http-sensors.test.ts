@@ -5,6 +5,7 @@ import { airGradient } from "#firmware-bridge/wifi/airgradient";
 import { probeShelly, shellySensor } from "#firmware-bridge/wifi/shelly-sensor";
 import type { WirelessDriver } from "#firmware-bridge/wireless/wireless-sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { settle } from "../../support/settle.ts";
 import { PlugNetwork } from "../../support/stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "../../support/stand-ins/plugs.ts";
@@ -117,5 +118,5 @@ test("an AirGradient gives compensated values, and a field that it leaves out ha
   measures = { ...AIRGRADIENT, rco2: undefined };
   assert.deepEqual(await next(), { ...values, ".co2": Number.NaN });
   measures = { ...AIRGRADIENT, serialno: "ecda3b000002" };
-  assert.match(String(await next()), /another device/);
+  assert.match(String(await next()), problemPattern("device-address-taken"));
 });

@@ -13,7 +13,10 @@ import { calendarsFeature } from "#office/calendars/feature";
 import { recordOfFault } from "#office/nodes/fault-record";
 import { faultsTable, nodeTable } from "#office/nodes/tables";
 import type { HealthDocument } from "#office/status/schemas";
+import { pattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
+import { problemPattern } from "../../support/problems.ts";
+import { en } from "../ask/answer-patterns.ts";
 
 /** Longer than a Pi takes to look for its faults. */
 const LOOK_MS = 16 * SECOND_MS;
@@ -51,13 +54,18 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
   await lab.change([calendarChange("hall", "https://calendar.example/hush")]);
   shed.kill();
   await office.run(30 * SECOND_MS);
-  assert.match(await answerAt(hall), /shed-pi has been offline(?!.*check)/);
+
+  const offline = en("nodeSilent", { node: "shed-pi" });
+  const lost = problemPattern("pi-lost");
+  assert.match(await answerAt(hall), offline);
+  assert.doesNotMatch(await answerAt(hall), lost);
+
   await office.run(30 * SECOND_MS);
   assert.deepEqual(await shortList(lab), ["shed-pi: pi-lost", "Hall: calendar-failing"]);
   assert.deepEqual(await alertsAt(hall), await alertsAt(lab));
   assert.match(
     await answerAt(hall),
-    /shed-pi has been offline.*check its power.*\nHall: can't read/,
+    pattern`${offline}.*${lost}.*\nHall: ${problemPattern("calendar-failing")}`,
   );
   assert.equal((await lab.call<HealthDocument>("GET /v1/health")).status, "ok", "this Pi works");
 

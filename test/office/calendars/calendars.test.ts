@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { fault } from "#base/problems/fault";
 import { err, ok } from "#base/result";
 import { HOUR_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import { calendarChange } from "#office/calendars/changes";
@@ -11,8 +12,11 @@ import { bookingsTable } from "#office/rooms/bookings";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { modeChange } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { pattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
+import { en, opening, pt } from "../ask/answer-patterns.ts";
+import { summaryOf } from "../thermostats/summary.ts";
 
 const ADDRESS = "https://calendar.example/hush.ics";
 /** The hour of a Saturday. */
@@ -76,15 +80,15 @@ test("one Pi fetches and writes only news; a failure and a takeover keep the boo
   fetching()[0]?.kill();
   await office.run(45 * SECOND_MS);
   assert.deepEqual([(await shown())?.bookings, (await shown())?.problem], [bookings, "it is down"]);
-  const problem = () => sentencesOf(any().use(calendarsFeature).problems(), "calendar-failing");
-  assert.equal(problem(), "can't read its calendar, because it is down");
+  const problem = () => faultsOf(any().use(calendarsFeature).problems(), "calendar-failing");
+  assert.deepEqual(problem(), [fault("calendar-failing", { reason: "it is down" })]);
 
   // One Pi still has no way to the Internet.
   feed.isDown = (pi) => pi === any();
   feed.bookings = [];
   await goTo(24);
   assert.deepEqual([(await shown())?.bookings, (await shown())?.problem], [[], undefined]);
-  assert.deepEqual([fetching(), problem()], [running().slice(1), ""]);
+  assert.deepEqual([fetching(), problem()], [running().slice(1), []]);
   await any().change([calendarChange("lab", undefined)]);
   await office.run(6 * SECOND_MS);
   assert.deepEqual([await shown(), fetching()], [undefined, []]);
@@ -154,25 +158,37 @@ test("the state, the answers and the history follow bookings and sensors", async
     const { state } = await any().call<RoomDocument>("GET /v1/rooms/lab");
     return [state, (await shown())?.now];
   };
-  assert.equal(
+  const free = en("roomFree", { room: "Lab" });
+  const booked = en("bookedUntil", { when: "12:00" });
+
+  assert.match(
     await ask("is the lab free"),
-    "Yes. Lab: probably free. The next booking is at 10:00.",
+    pattern`^Yes\. ${free} ${en("bookedFrom", { when: "10:00" })}$`,
   );
-  assert.equal(await ask("which room is free"), "Probably free (1): lab.");
+  assert.match(
+    await ask("which room is free"),
+    pattern`^${en("freeRooms", { count: 1, rooms: "lab" })}$`,
+  );
   await goTo(10.5);
   assert.equal((await shown())?.now, "booked");
-  assert.equal(await ask("is the lab taken"), "Yes. Lab: Booked until 12:00.");
+  assert.match(await ask("is the lab taken"), pattern`^Yes\. Lab: ${booked}$`);
   for (const question of ["is the lab booked", "which rooms are booked", "next booking in the lab"])
-    assert.equal(await ask(question), "Lab: Booked until 12:00.");
-  assert.equal(await ask("o lab está reservado?"), "Lab: Reservada até às 12:00.");
+    assert.match(await ask(question), pattern`^Lab: ${booked}$`);
+  assert.match(
+    await ask("o lab está reservado?"),
+    pattern`^Lab: ${pt("bookedUntil", { when: "12:00" })}$`,
+  );
   assert.deepEqual(await stateWith(0), ["booked", "nobody-came"]);
-  assert.match(await ask("o lab está livre?"), /^Não.* até às 12:00, mas ninguém apareceu\.$/);
-  assert.match(await ask("which room is free"), /no room is free/);
+  assert.match(await ask("o lab está livre?"), opening("Não", pt("nobodyCame", { when: "12:00" })));
+  assert.match(await ask("which room is free"), en("noneFree"));
   assert.match(await ask("is anybody in the lab"), /^No\./);
   await goTo(11.1);
   assert.equal((await shown())?.now, "booked", "people may be late");
   assert.deepEqual(await stateWith(1), ["in-use", "booked"]);
-  assert.match(await office.wait(ask("when is the lab free")), /since .* Booked until 12:00\.$/);
+  assert.match(
+    await office.wait(ask("when is the lab free")),
+    pattern`${en("takenFor")} ${booked}$`,
+  );
   await goTo(12);
   assert.deepEqual(await stateWith(1), ["in-use", "not-booked"]);
   assert.equal(any().use(historyFeature).segments("lab", "booked")[0]?.sensor, "@lab");
@@ -192,16 +208,16 @@ test("a booking warms the room with a head start, but a long one not all night",
     outputs: [{ platform: "relay", pin: 17, name: "heater", kind: "heating" }],
   });
   await any().change([modeChange("lab", "heat")]);
-  const sentenceAt = async (hour: number) => {
+  const aimAt = async (hour: number) => {
     any().measure(19);
     await goTo(hour);
-    return (await any().call<ThermostatDocument>("GET /v1/thermostats/lab")).because;
+    return summaryOf(await any().call<ThermostatDocument>("GET /v1/thermostats/lab"));
   };
-  assert.equal(await sentenceAt(11), "Saving until 12:00.");
-  assert.equal(await sentenceAt(12), "Getting to 21 °C for a booking at 14:00.");
-  assert.equal(await sentenceAt(14), "21 °C for a booking until 15:00.");
-  assert.equal(await sentenceAt(18), "21 °C for a booking until 20:00.");
-  assert.equal(await sentenceAt(20), "Saving until Monday 6:00.");
+  assert.equal(await aimAt(11), "saving 16 until 01-10 12:00, for a booking");
+  assert.equal(await aimAt(12), "early 21 until 01-10 14:00, for a booking");
+  assert.equal(await aimAt(14), "working 21 until 01-10 15:00, for a booking");
+  assert.equal(await aimAt(18), "working 21 until 01-10 20:00, for a booking");
+  assert.equal(await aimAt(20), "saving 16 until 01-12 06:00");
 });
 
 test("a title that another Pi still shares is not shown while titles are off", async (context) => {

@@ -5,7 +5,6 @@ import type { AdviceRule } from "#config/shared/advice-rule";
 import { conditionOf, type Decision, decide } from "#office/control/decide";
 import { type ControlFacts, measuredFacts, type OutputPolicy } from "#office/control/inputs";
 import { ruleTime } from "#office/control/rules";
-import { explainInEnglish } from "#office/control/shared/output-reason";
 import { rulesFor } from "#office/thermostats/shared/output-rules";
 
 const MAT = { name: "mat", kind: "switch", room: "lab" } as const;
@@ -33,8 +32,11 @@ function facts(over: Partial<ControlFacts> = {}): ControlFacts {
   };
 }
 
-function says({ state, reason }: Decision): string {
-  return `${state}: ${explainInEnglish(reason, state)}`;
+/** The state, the type of the reason and its figures, such as "off stale kind=temperature". */
+function outcomeOf({ state, reason: { type, ...figures } }: Decision): string {
+  const named = Object.entries(figures).map(([name, figure]) => `${name}=${figure}`);
+
+  return [state, type, ...named].join(" ");
 }
 
 const withRules = (...rules: readonly Partial<AdviceRule>[]) => ({
@@ -56,25 +58,23 @@ test("a rule follows the target of its room, with hysteresis", () => {
   assert.deepEqual(states, ["off", "off", "on", "on", "on", "off", "off", "off", "on"]);
 });
 
-test("each decision has a reason that people understand", () => {
+test("each decision has a reason with its figures", () => {
   const cases: readonly (readonly [Partial<ControlFacts>, string])[] = [
-    [{}, "on: The temperature is 18 °C, and the target is 21 °C."],
-    [warmth(22), "off: The temperature is 22 °C, and the target is 21 °C."],
-    [{ targets: [] }, "off: The room has no target for temperature."],
-    [{ readings: [] }, "off: The room has no sensor for temperature."],
-    [warmth(18, { stale: true }), "off: The last value for temperature is too old."],
-    [warmth(18, { doubt: "simulated" }), "off: The temperature is only simulated."],
-    [{ request: { state: "off", who: "Ana" } }, "off: Ana switched it off."],
-    [{ ...warmth(25), request: { state: "on", who: "Ana" } }, "on: Ana switched it on."],
-    [{ lastedMs: 10 * SECOND_MS }, "off: It stays off for at least 1 min."],
-    [
-      { ...warmth(22), state: "on", lastedMs: 10 * SECOND_MS },
-      "on: It stays on for at least 1 min.",
-    ],
-    [{ state: "on", lastedMs: 4 * HOUR_MS }, "off: It may be on for 4 h at most."],
-    [{ targets: [], state: "on", lastedMs: 0 }, "off: The room has no target for temperature."],
+    [{}, "on beyond kind=temperature value=18 limit=20.7 target=21"],
+    [warmth(22), "off within kind=temperature value=22 limit=20.7 target=21"],
+    [{ targets: [] }, "off no-target kind=temperature"],
+    [{ readings: [] }, "off no-reading kind=temperature"],
+    [warmth(18, { stale: true }), "off stale kind=temperature"],
+    [warmth(18, { doubt: "simulated" }), "off simulated kind=temperature"],
+    [{ request: { state: "off", who: "Ana" } }, "off by-hand who=Ana"],
+    [{ ...warmth(25), request: { state: "on", who: "Ana" } }, "on by-hand who=Ana"],
+    [{ lastedMs: 10 * SECOND_MS }, "off shortest-pause spanMs=60000"],
+    [{ ...warmth(22), state: "on", lastedMs: 10 * SECOND_MS }, "on shortest-run spanMs=60000"],
+    [{ state: "on", lastedMs: 4 * HOUR_MS }, "off longest-run runMs=14400000"],
+    [{ targets: [], state: "on", lastedMs: 0 }, "off no-target kind=temperature"],
   ];
-  for (const [over, expected] of cases) assert.equal(says(decide(POLICY, facts(over))), expected);
+  for (const [over, expected] of cases)
+    assert.equal(outcomeOf(decide(POLICY, facts(over))), expected);
 });
 
 test("only a simulated output obeys simulated sensors", () => {
@@ -95,11 +95,10 @@ test("a clock that was never set does not count as midnight", () => {
       isSimulated: false,
       time: () => ruleTime({ zone: "UTC", hours: [], holidays: [] }, wallMs),
     });
-    return says(decide(policy, facts(measured)));
+    return outcomeOf(decide(policy, facts(measured)));
   };
-  assert.equal(at(Date.UTC(2026, 0, 5)), "on: A rule of the office switches it on now.");
-  const because = "Its rule depends on the hour, and the clock of its Pi was never set.";
-  assert.equal(at(MINUTE_MS), `off: ${because}`);
+  assert.equal(at(Date.UTC(2026, 0, 5)), "on rule");
+  assert.equal(at(MINUTE_MS), "off no-clock");
 });
 
 test("the bounds of an output hold against people, too", () => {
@@ -125,23 +124,15 @@ test("a rule applies at its hours and while somebody is in", () => {
     time: { weekday: 0, minute: 12 * 60, isWorking: true },
   } as const;
   const cases: readonly (readonly [Partial<ControlFacts>, string])[] = [
-    [taken, "on: The temperature is 18 °C, and the limit is 19 °C."],
-    [{ ...taken, ...warmth(20) }, "off: The temperature is 20 °C, and the limit is 19 °C."],
-    [
-      { ...taken, time: { weekday: 0, minute: 6 * 60, isWorking: true } },
-      "off: It is outside the hours of its rule.",
-    ],
-    [{ ...taken, occupancy: { state: "empty" } }, "off: Nobody is in the room."],
-    [
-      { occupancy: { state: "taken" } },
-      "off: Its rule depends on the hour, and the clock of its Pi was never set.",
-    ],
-    [
-      { time: { weekday: 0, minute: 12 * 60, isWorking: true } },
-      "off: Its rule depends on people, and no sensor shows if somebody is in the room.",
-    ],
+    [taken, "on beyond kind=temperature value=18 limit=19"],
+    [{ ...taken, ...warmth(20) }, "off within kind=temperature value=20 limit=19"],
+    [{ ...taken, time: { weekday: 0, minute: 6 * 60, isWorking: true } }, "off hours"],
+    [{ ...taken, occupancy: { state: "empty" } }, "off empty"],
+    [{ occupancy: { state: "taken" } }, "off no-clock"],
+    [{ time: { weekday: 0, minute: 12 * 60, isWorking: true } }, "off no-occupancy"],
   ];
-  for (const [over, expected] of cases) assert.equal(says(decide(policy, facts(over))), expected);
+  for (const [over, expected] of cases)
+    assert.equal(outcomeOf(decide(policy, facts(over))), expected);
 });
 
 test("a rule whose value is within its limits needs neither the hour nor a motion sensor", () => {
@@ -151,7 +142,7 @@ test("a rule whose value is within its limits needs neither the hour nor a motio
 
 test("a rule for an empty room rests while somebody is in", () => {
   const decision = decide(withRules({ while: "empty" }), facts({ occupancy: { state: "taken" } }));
-  assert.equal(says(decision), "off: Somebody is in the room.");
+  assert.equal(outcomeOf(decision), "off occupied");
 });
 
 test("a rule waits until its value has been beyond the limit for long enough", () => {
@@ -168,8 +159,8 @@ test("a rule waits until its value has been beyond the limit for long enough", (
 
 test("a rule with two limits names the nearer one", () => {
   const policy = withRules({ kind: "temperature", below: 19, above: 26 });
-  assert.match(says(decide(policy, facts(warmth(27)))), /limit is 26 °C/);
-  assert.match(says(decide(policy, facts(warmth(20)))), /limit is 19 °C/);
+  assert.match(outcomeOf(decide(policy, facts(warmth(27)))), / limit=26$/);
+  assert.match(outcomeOf(decide(policy, facts(warmth(20)))), / limit=19$/);
 });
 
 test("a rule can need no value at all, and several rules add up", () => {
@@ -193,16 +184,16 @@ test("rules are for a kind of output or one output, and for a room", () => {
   assert.deepEqual(rulesFor({ ...MAT, kind: "heating" }, [{ ...rule, switch: "mat" }]), []);
 });
 
-test("a rule on motion or on a contact explains itself without numbers", () => {
-  const saysAt = (rule: Partial<AdviceRule>, value: boolean) => {
+test("a rule on motion or on a contact counts yes as 1 and no as 0", () => {
+  const outcomeAt = (rule: Partial<AdviceRule>, value: boolean) => {
     const readings = warmth(0, { kind: rule.kind ?? "motion" }).readings;
     const found = { readings: readings.map((one) => ({ ...one, value })) };
-    return says(decide(withRules(rule), facts(found)));
+    return outcomeOf(decide(withRules(rule), facts(found)));
   };
   const motion = { kind: "motion", above: 0.5 } as const;
-  assert.equal(saysAt(motion, true), "on: There is motion.");
-  assert.equal(saysAt(motion, false), "off: There is no motion.");
+  assert.equal(outcomeAt(motion, true), "on beyond kind=motion value=1 limit=0.5");
+  assert.equal(outcomeAt(motion, false), "off within kind=motion value=0 limit=0.5");
   const open = { kind: "contact", below: 0.5 } as const;
-  assert.equal(saysAt(open, false), "on: A door or window is open.");
-  assert.equal(saysAt(open, true), "off: All doors and windows are closed.");
+  assert.equal(outcomeAt(open, false), "on beyond kind=contact value=0 limit=0.5");
+  assert.equal(outcomeAt(open, true), "off within kind=contact value=1 limit=0.5");
 });

@@ -4,7 +4,7 @@ import { MINUTE_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf, sentenceOf } from "../../support/problems.ts";
 
 test("a heater and a boiler that never warm their rooms need attention, despite their pauses", async (context) => {
   const office = new MemoryOffice(context);
@@ -21,15 +21,22 @@ test("a heater and a boiler that never warm their rooms need attention, despite 
       for (const room of rooms) pi.measure(19.5, { room, sensor: room });
       await office.run(MINUTE_MS);
     }
-    return sentencesOf(await pi.call<AlertDocument[]>("GET /v1/alerts"), "heating-without-effect");
+    return faultsOf(await pi.call<AlertDocument[]>("GET /v1/alerts"), "heating-without-effect");
   };
   await attentionAfter(1);
   await setAll({ mode: "heat" });
-  assert.equal(await attentionAfter(120), "");
-  assert.match(await attentionAfter(10), /it has run for 2 h, but \w+ is no warmer: check/);
+  assert.deepEqual(await attentionAfter(120), []);
+
+  const [found] = await attentionAfter(10);
+  assert.equal(Math.floor(Number(found?.figures.run_s) / 3_600), 2, "it has run for two hours");
+
   const devices = await pi.call<DeviceDocument[]>("GET /v1/devices");
-  const named = devices.map(({ id, problem = "" }) => `${id} ${/but (\w+)/.exec(problem)?.[1]}`);
-  assert.deepEqual(named.sort(), ["boiler Hall", "heater Lab"]);
+  const problems = Object.fromEntries(devices.map(({ id, problem }) => [id, problem]));
+  assert.deepEqual(problems, {
+    boiler: sentenceOf("heating-without-effect", { room: "Hall", run_s: 7_200 }),
+    heater: sentenceOf("heating-without-effect", { room: "Lab", run_s: 7_200 }),
+  });
+
   await setAll({ mode: "off" });
-  assert.equal(await attentionAfter(2), "");
+  assert.deepEqual(await attentionAfter(2), []);
 });

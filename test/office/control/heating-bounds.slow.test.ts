@@ -1,11 +1,13 @@
 // A thermostat's "off" against "on" by hand, and the limit of a heater without effect, at the relay.
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { fault } from "#base/problems/fault";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { controlFeature } from "#office/control/feature";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
+import { summaryOf } from "../thermostats/summary.ts";
 import { heatedByPlug, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
 const SOON_MS = 15 * SECOND_MS;
@@ -15,13 +17,13 @@ async function heatedLab(context: TestContext) {
   const { desk } = rig;
   const setMode = (mode: string) => desk.call("PUT /v1/thermostats/lab", { mode });
   const setTarget = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
-  const sentence = async () =>
-    (await desk.call<ThermostatDocument>("GET /v1/thermostats/lab")).because;
-  return { ...rig, setMode, setTarget, sentence };
+  const thermostat = async () =>
+    summaryOf(await desk.call<ThermostatDocument>("GET /v1/thermostats/lab"));
+  return { ...rig, setMode, setTarget, thermostat };
 }
 
 test("turning the thermostat off ends an earlier on, and a later one counts again", async (context) => {
-  const { plug, desk, run, shown, setMode, sentence } = await heatedLab(context);
+  const { plug, desk, run, shown, setMode, thermostat } = await heatedLab(context);
   const ways = [() => desk.switch("lab", "heater", { state: "on" }), () => plug.press()];
   await setMode("off");
   await run(PAUSE_MS + SOON_MS);
@@ -29,14 +31,11 @@ test("turning the thermostat off ends an earlier on, and a later one counts agai
   for (const switchOn of ways) {
     await switchOn();
     await run(SOON_MS);
-    assert.deepEqual(
-      [plug.isOn, await sentence()],
-      [true, "Heating, because somebody switched it on by hand."],
-    );
+    assert.deepEqual([plug.isOn, await thermostat()], [true, "off, heating, on-by-hand"]);
 
     await setMode("off");
     await run(SOON_MS);
-    assert.deepEqual([plug.isOn, await sentence()], [false, "Off. It heats only against frost."]);
+    assert.deepEqual([plug.isOn, await thermostat()], [false, "off"]);
 
     await setMode("heat");
     await run(SOON_MS);
@@ -81,13 +80,13 @@ test("a takeover keeps a press that came after off, and ends one that came befor
 });
 
 test("a target ends no off, and on by hand stops at 28 °C", async (context) => {
-  const { office, plug, desk, run, shown, setTarget, sentence } = await heatedLab(context);
+  const { office, plug, desk, run, shown, setTarget, thermostat } = await heatedLab(context);
   await desk.switch("lab", "heater", { state: "off" });
   await setTarget(25);
   await run(PAUSE_MS + SOON_MS);
   assert.deepEqual(
-    [plug.isOn, await sentence()],
-    [false, "Paused: somebody switched the device off by hand."],
+    [plug.isOn, await thermostat()],
+    [false, "today 25 until 01-06 00:00, off-by-hand"],
   );
 
   plug.press();
@@ -96,16 +95,16 @@ test("a target ends no off, and on by hand stops at 28 °C", async (context) => 
   desk.measure(28, { room: "lab" });
   await office.run(SOON_MS);
   assert.deepEqual(
-    [plug.isOn, (await shown()).because],
-    [false, "The temperature is 28 °C, and heating by hand stops at 28 °C."],
+    [plug.isOn, (await shown()).reason],
+    [false, { type: "too-warm", kind: "temperature", value: 28, limit: 28 }],
   );
 });
 
 test("a heater without effect is limited over takeovers and restarts, until a person confirms", async (context) => {
-  const { office, plug, lab, desk, run, runUntil, shown, setTarget, sentence } =
+  const { office, plug, lab, desk, run, runUntil, shown, setTarget, thermostat } =
     await heatedLab(context);
   const problem = async () =>
-    sentencesOf(await desk.call<AlertDocument[]>("GET /v1/alerts"), "heating-limited");
+    faultsOf(await desk.call<AlertDocument[]>("GET /v1/alerts"), "heating-limited");
   await desk.switch("lab", "heater", { state: "off", forMs: MINUTE_MS });
   await setTarget(21);
   await run(SOON_MS);
@@ -115,8 +114,8 @@ test("a heater without effect is limited over takeovers and restarts, until a pe
   lab.kill();
   await runUntil("off", RUN_MS);
   await run(SOON_MS);
-  assert.match(await problem(), /runs only part of the time/);
-  assert.match(await sentence(), /only part of the time/);
+  assert.deepEqual(await problem(), [fault("heating-limited")]);
+  assert.match(await thermostat(), /^today 21 [^,]*, limited$/);
 
   for (const pi of office.pis.filter(({ host }) => host.isRunning)) pi.kill("powerCut");
   for (const pi of office.pis) await pi.start();
@@ -133,5 +132,5 @@ test("a heater without effect is limited over takeovers and restarts, until a pe
 
   await desk.switch("lab", "heater", { state: "auto" });
   await run(SOON_MS);
-  assert.deepEqual([plug.isOn, await problem()], [true, ""]);
+  assert.deepEqual([plug.isOn, await problem()], [true, []]);
 });

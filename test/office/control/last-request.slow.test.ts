@@ -7,6 +7,7 @@ import { deviceChange } from "#office/devices/changes";
 import { roomsFeature } from "#office/rooms/feature";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS } from "./plug-office.ts";
 
 const OFF_MS = 4 * MINUTE_MS;
@@ -125,7 +126,7 @@ test("off by hand waits for a Pi that is offline, says so, and ends on time", as
   const connect = office.cut([lab], [desk]);
   await run(MINUTE_MS);
   await off(13 * MINUTE_MS);
-  assert.match((await shown()).problem ?? "", /is stored, and waits until its Pi is back/);
+  assert.match((await shown()).problem ?? "", problemPattern("request-waiting"));
   await run(10 * MINUTE_MS);
   connect();
   await run(2 * MINUTE_MS);

@@ -5,6 +5,7 @@ import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { controlFeature } from "#office/control/feature";
+import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
 for (const model of MODELS) {
@@ -26,7 +27,7 @@ for (const model of MODELS) {
     await run(40 * SECOND_MS);
     const { state, reason, problem } = await shown();
     assert.deepEqual([state, reason.type], ["off", "tripped"]);
-    assert.match(problem ?? "", /its protection has switched it off \(overload\)/);
+    assert.match(problem ?? "", problemPattern("plug-tripped", { protection: "overload" }));
     const alerts = await desk.call<AlertDocument[]>("GET /v1/alerts");
     const failures = alerts.filter(({ severity }) => severity === "failure");
     assert.deepEqual(
@@ -78,11 +79,11 @@ for (const model of MODELS) {
     await run(10 * SECOND_MS);
     const { wanted, state } = await shown();
     assert.deepEqual([wanted, state], ["off", "on"]);
-    assert.match((await shown()).problem ?? "", /does not switch/);
+    assert.match((await shown()).problem ?? "", problemPattern("plug-disobeying"));
     await runUntil("off", 15 * SECOND_MS);
     await run(5 * SECOND_MS);
     assert.equal((await shown()).reason.type, "by-hand");
-    assert.doesNotMatch((await shown()).problem ?? "", /does not switch/);
+    assert.doesNotMatch((await shown()).problem ?? "", problemPattern("plug-disobeying"));
     assertBounds();
   });
 
@@ -96,7 +97,7 @@ for (const model of MODELS) {
     office.lan.swap(ADDRESS, "192.0.2.51");
     await run(15 * SECOND_MS);
     assert.equal((await shown()).state, null);
-    assert.match((await shown()).problem ?? "", /another device has the address/);
+    assert.match((await shown()).problem ?? "", problemPattern("device-address-taken"));
     lab.kill();
     await run(5 * MINUTE_MS);
     assert.equal(plug.isOn, false, "by its own timer");

@@ -7,6 +7,7 @@ import type { DeviceDocument } from "#office/devices/schemas";
 import { endingChange } from "#trust/members/changes";
 import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 import { playMisfortunes } from "./unlucky-office.ts";
 
@@ -132,7 +133,7 @@ test("a plug that is off and still draws power is reported", async (context) => 
   await run(15 * SECOND_MS);
   assert.equal((await shown()).problem, undefined, "its meter may lag");
   await run(30 * SECOND_MS);
-  assert.match((await shown()).problem ?? "", /still draws power/);
+  assert.match((await shown()).problem ?? "", problemPattern("relay-stuck"));
 });
 
 test("the plug of a removed Pi says that it needs a room", async (context) => {
@@ -140,7 +141,7 @@ test("the plug of a removed Pi says that it needs a room", async (context) => {
   lab.kill();
   await desk.change([endingChange("removed-pi", lab.host.id, SIM_RECOVERY_KEY.id)]);
   await run(30 * SECOND_MS);
-  assert.match((await shown()).problem ?? "", /its Pi was removed/);
+  assert.match((await shown()).problem ?? "", problemPattern("device-without-room"));
   assert.deepEqual(plug.changes, ["on", "off"]);
 });
 

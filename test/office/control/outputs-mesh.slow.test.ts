@@ -6,10 +6,11 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { controlFeature } from "#office/control/feature";
 import type { OutputView } from "#office/control/output-views";
+import { explainInEnglish } from "#office/control/shared/output-reason";
 import { roomsFeature } from "#office/rooms/feature";
 import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf, problemPattern } from "../../support/problems.ts";
 
 const FREE = { shortest_run: "0s", shortest_pause: "0s", longest_run: "4h" };
 const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...FREE };
@@ -41,17 +42,26 @@ const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
 
 test("a heater follows a target that was set on another Pi, and each Pi says why", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
-  assert.equal(seenBy(desk).because, "The thermostat of the room is off.");
+  assert.deepEqual(seenBy(desk).reason, { type: "thermostat-off" });
   lab.measure(18);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");
-  const { state, because, mode, node } = seenBy(desk);
+
+  const tooCold = {
+    type: "thermostat",
+    aim: "today",
+    kind: "temperature",
+    value: 18,
+    target: 21,
+  } as const;
+  const { state, reason, because, mode, node } = seenBy(desk);
   assert.deepEqual(
-    { state, because, mode, node },
+    { state, reason, because, mode, node },
     {
       state: "on",
-      because: "The temperature is 18 °C, and the target is 21 °C.",
+      reason: tooCold,
+      because: explainInEnglish(tooCold, "on"),
       mode: "automatic",
       node: "lab-0",
     },
@@ -64,8 +74,8 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
   assert.deepEqual(
     receipts.value.map(({ state: to, because: why, valid }) => [to, why, valid]),
     [
-      ["off", "The thermostat of the room is off.", true],
-      ["on", "The temperature is 18 °C, and the target is 21 °C.", true],
+      ["off", explainInEnglish({ type: "thermostat-off" }, "off"), true],
+      ["on", explainInEnglish(tooCold, "on"), true],
     ],
   );
 });
@@ -86,9 +96,9 @@ test("somebody switches an output from another Pi, and it ends by itself", async
   await desk.switch("lab", "heater", { state: "on", forMs: 30 * MINUTE_MS }, ana);
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on");
-  const { because, who, until = "" } = seenBy(desk);
+  const { reason, who, until = "" } = seenBy(desk);
   const leftMs = Date.parse(until) - desk.context.clock.wallMs();
-  assert.deepEqual([because, who], ["Ana switched it on.", "Ana"]);
+  assert.deepEqual([reason, who], [{ type: "by-hand", who: "Ana" }, "Ana"]);
   assert.ok(Math.abs(leftMs - 30 * MINUTE_MS) < 40 * SECOND_MS, "it ends at a full minute");
   await office.run(30 * MINUTE_MS);
   assert.equal(heater.state, "off");
@@ -153,7 +163,7 @@ test("a request to switch on is obeyed once: not after a restart, and not hours 
   connect();
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.changes.filter(({ state }) => state === "on").length, 1);
-  assert.match(seenBy(desk).problem ?? "", /came too late/);
+  assert.match(seenBy(desk).problem ?? "", problemPattern("request-lost"));
   await desk.switch("lab", "heater", { state: "on" });
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on", "a new request works again");
@@ -179,7 +189,7 @@ test("the shortest pause holds after a restart", async (context) => {
   lab.measure(18);
   await office.run(4 * MINUTE_MS);
   assert.equal(heater.state, "off");
-  assert.equal(seenBy(desk).because, "It stays off for at least 5 min.");
+  assert.deepEqual(seenBy(desk).reason, { type: "shortest-pause", spanMs: 5 * MINUTE_MS });
   lab.measure(18);
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.state, "on");
@@ -202,7 +212,7 @@ test("a device that fails is tried again, and everybody sees the problem", async
   await office.run(8 * SECOND_MS);
   const { state, problem } = seenBy(desk);
   assert.deepEqual([state, problem], [null, "no route to the plug: check its power"]);
-  assert.equal(sentencesOf(await alertsAt(desk), "device-failing"), problem);
+  assert.equal(faultsOf(await alertsAt(desk), "device-failing")[0]?.figures.detail, problem);
   heater.isBroken = false;
   await office.run(15 * SECOND_MS);
   assert.deepEqual([seenBy(desk).state, seenBy(desk).problem], ["on", undefined]);
@@ -218,7 +228,7 @@ test("a heater is off when the Pi with the only sensor dies, and says so", async
   window.kill();
   await office.run(30 * MINUTE_MS);
   assert.equal(heater.state, "off");
-  assert.equal(seenBy(desk).because, "The last value for temperature is too old.");
+  assert.deepEqual(seenBy(desk).reason, { type: "stale", kind: "temperature" });
 });
 
 test("a heater follows the other sensor of its room when a Pi with one dies", async (context) => {
@@ -251,7 +261,7 @@ test("a heater goes off when a Pi's entry has an impossible value", async (conte
   lab.measure(85);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
-  assert.equal(seenBy(desk).because, "The room has no sensor for temperature.");
+  assert.deepEqual(seenBy(desk).reason, { type: "no-reading", kind: "temperature" });
 });
 
 test("an output that somebody switched and forgot is automatic again after an hour", async (context) => {
@@ -330,8 +340,8 @@ test("a Pi with very many outputs keeps fewer changes of each, and says so", asy
   }
   const receipts = outputsOf(desk).receipts("lab", "lamp-0");
   assert.deepEqual(receipts.ok && receipts.value.map(({ state }) => state), ["on", "off", "on"]);
-  const said = sentencesOf(lab.context.faults(), "too-many-outputs");
-  assert.match(said, /switches 130 devices, and can keep only the last 3 changes/);
+  const [found] = faultsOf(lab.context.faults(), "too-many-outputs");
+  assert.deepEqual(found?.figures, { count: 130, kept: 3 });
 });
 
 test("a wrong clock does not switch anything at the wrong hour", async (context) => {
@@ -353,7 +363,7 @@ test("a wrong clock does not switch anything at the wrong hour", async (context)
   await desk.setOffice({ advice });
   lab.host.parts.clock.step(4 * HOUR_MS);
   await office.run(5 * MINUTE_MS);
-  assert.equal(seenBy(desk, "lamp").because, "It is outside the hours of its rule.");
+  assert.deepEqual(seenBy(desk, "lamp").reason, { type: "hours" });
   assert.deepEqual(lab.device("lamp").changes, []);
 });
 

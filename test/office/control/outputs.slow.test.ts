@@ -2,14 +2,25 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import type { OutputDocument, ReceiptDocument, SwitchableDocument } from "#office/control/schemas";
+import type { Reason } from "#office/control/shared/output-reason";
+import { explainInEnglish } from "#office/control/shared/output-reason";
 import type { TargetDocument } from "#office/rooms/schemas";
+import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { assertFailed, fakeNode, run } from "../../support/cli-harness.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
+import { en } from "../ask/answer-patterns.ts";
 
 const WAIT_MS_MAX = 60_000;
 const PATH = "/v1/outputs/lab/heater";
+const BY_KEY: Reason = { type: "by-hand", who: "the recovery key" };
+
+function tooCold(value: number): Reason {
+  return { type: "thermostat", aim: "working", kind: "temperature", value, target: 21 };
+}
 
 test("people see on every node why a heater is on, and switch it only with permission", async (context) => {
   const office = RealOffice.empty(context);
@@ -20,13 +31,14 @@ test("people see on every node why a heater is on, and switch it only with permi
     { name: "hall-pi" },
   );
   for (const node of [lab, hall]) node.start();
-  const shown = (wanted: RegExp) =>
+  const shown = (state: OutputDocument["state"], reason: Reason) =>
     until(
-      `the other node shows ${wanted}`,
+      `the other node shows ${state} because of ${JSON.stringify(reason)}`,
       async () => {
         const outputs = await hall.get<OutputDocument[]>("/v1/outputs");
-        return wanted.test(
-          outputs?.map(({ state, because }) => `${state} ${because}`).join() ?? "",
+        return isDeepStrictEqual(
+          outputs?.map((one) => [one.state, one.reason]),
+          [[state, reason]],
         );
       },
       WAIT_MS_MAX,
@@ -34,22 +46,24 @@ test("people see on every node why a heater is on, and switch it only with permi
   const cli = (...args: string[]) => hall.cli(...args);
 
   // It follows the target, also one that somebody sets on another node.
-  await shown(/^off The thermostat of the room is off\.$/);
+  await shown("off", { type: "thermostat-off" });
   const reading = { sensor: "box", kind: "temperature", value: 19.4 };
   assert.equal(await lab.write("POST", "/v1/readings", reading), 202);
   const target = async (...words: string[]) => (await cli("target", ...words)).stdout;
   assert.match(await target("lab", "hours", "mon-sun", "00:00-24:00"), /own hours .*sun 00:00-24/);
   assert.match(await target("lab", "usual", "21"), /Mode: heat\. Usual: 21 °C\. Saving: 16 °C/);
-  await shown(/^on The temperature is 19\.4 °C, and the target is 21 °C\.$/);
+  await shown("on", tooCold(19.4));
   const listed = await cli("outputs");
-  assert.match(listed.stdout, /lab +heater +heating +on +automatic +The temperature is 19\.4/);
+  const isTooCold = explainInEnglish(tooCold(19.4), "on");
+  assert.match(listed.stdout, pattern`lab +heater +heating +on +automatic +${isTooCold}`);
 
   // By hand, from the other node.
   const off = await cli("outputs", "switch", "lab", "heating", "off", "--for", "30min");
   assert.equal(off.code, 0, off.stderr);
-  await shown(/^off .+ switched it off\.$/);
-  const end = /switched it off\. Automatic again at \d{4}-\d\d-\d\d \d\d:\d\d\.$/m;
-  assert.match((await cli("why", "lab", "heater")).stdout, end);
+  await shown("off", BY_KEY);
+  const byKey = explainInEnglish(BY_KEY, "off");
+  const end = textPattern("output-reasons", "until", { until: /\d{4}-\d\d-\d\d \d\d:\d\d/ });
+  assert.match((await cli("why", "lab", "heater")).stdout, pattern`${byKey} ${end}\n`);
   const [now] = (await hall.get<OutputDocument[]>("/v1/outputs")) ?? [];
   assert.equal(now?.mode, "by-hand");
   assert.equal(now?.who, "the recovery key");
@@ -66,11 +80,12 @@ test("people see on every node why a heater is on, and switch it only with permi
     /lab has no lamp, but heater/,
   );
   assert.equal((await cli("outputs", "confirm", "lab", "heater")).code, 0);
-  await shown(/^on The temperature/);
+  await shown("on", tooCold(19.4));
   const why = await cli("why", "lab", "heater");
-  assert.match(why.stdout, /^Thermostat in lab: heating\. 21 °C for working hours\.\n/);
-  assert.match(why.stdout, /^heater in lab: on\. The temperature is 19\.4 °C, and the target/m);
-  assert.match(why.stdout, /off +The recovery key switched it off\./);
+  const working = textPattern("thermostat-states", "sentences.working", { setpoint: "21 °C" });
+  assert.match(why.stdout, pattern`^Thermostat in lab: heating\. ${working}\n`);
+  assert.match(why.stdout, pattern`\nheater in lab: on\. ${isTooCold}`);
+  assert.match(why.stdout, pattern`off +${byKey}`);
   const receipts = await hall.get<ReceiptDocument[]>(`${PATH}/receipts`);
   assert.ok((receipts?.length ?? 0) >= 3 && receipts?.every(({ valid }) => valid));
 
@@ -79,7 +94,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   const { secret } = JSON.parse(made.stdout) as { readonly secret: string };
   const asAna = (...args: string[]) => cli(...args, "--link", secret);
   assert.equal((await asAna("outputs", "switch", "lab", "heater", "off")).code, 0);
-  await shown(/^off Ana switched it off\.$/);
+  await shown("off", { type: "by-hand", who: "Ana" });
   const { ticket } = (await hall.get<SwitchableDocument>(PATH)) ?? assert.fail();
   const changes = [{ key: "switch/lab/heater", value: { state: "on", ticket } }];
   const headers = { "content-type": "application/json" };
@@ -92,10 +107,9 @@ test("people see on every node why a heater is on, and switch it only with permi
   const asked = await cli("ask", "turn the heating on in the lab");
   assert.match(asked.stdout, /watercooler target lab mode heat/);
   const reason = await cli("ask", "why is the heating off in the lab");
-  assert.match(
-    reason.stdout,
-    /^Lab: heating is off \(since .*\)\. Ana switched it off\. Automatic again at /,
-  );
+  const byAna = explainInEnglish({ type: "by-hand", who: "Ana" }, "off");
+  const untilLater = pattern`${byAna} ${textPattern("output-reasons", "until")}`;
+  assert.match(reason.stdout, en("outputOff", { room: "Lab", output: "heating", why: untilLater }));
 
   // A rule is checked before it is tried.
   const rule = "kind: temperature, below: 20, switch: light";
@@ -116,9 +130,9 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   // The reason has the current value, not the one from the time of switching.
   assert.equal((await cli("outputs", "switch", "lab", "heater", "auto")).code, 0);
-  await shown(/^on The temperature is 19\.4 °C/);
+  await shown("on", tooCold(19.4));
   assert.equal(await lab.write("POST", "/v1/readings", { ...reading, value: 19.9 }), 202);
-  await shown(/^on The temperature is 19\.9 °C/);
+  await shown("on", tooCold(19.9));
 
   // A thermostat that is off says so, and the office's file has what a visitor has set.
   assertFailed(await cli("target", "lab", "mode", "cool"), 1, /choose off or heat/);
@@ -142,14 +156,14 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   // Nobody knows the state when the heater's own Pi is off.
   await lab.end("SIGKILL");
-  await shown(/^null lab-pi, which switches it, is offline\.$/i);
+  await shown(null, { type: "offline", node: "lab-pi" });
 
   // "Off" is accepted meanwhile, and outlives kill -9 of the only Pi that has it.
   const stored = await cli("outputs", "switch", "lab", "heater", "off", "--for", "7d");
-  assert.match(stored.stdout, /is stored, and waits until its Pi is back/);
+  assert.match(stored.stdout, problemPattern("request-waiting"));
   await hall.end("SIGKILL");
   for (const node of [lab, hall]) node.start();
-  await shown(/^off The recovery key switched it off\.$/);
+  await shown("off", BY_KEY);
 });
 
 test("outputs try-rule says for how long a rule would have applied, also with nobody there", async (context) => {

@@ -1,39 +1,44 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { textsIn } from "#base/language/translate";
+import { fault } from "#base/problems/fault";
 import { localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { RULE_DAYS } from "#config/shared/advice-rule";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { ReceiptDocument } from "#office/control/schemas";
 import { hoursChange } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 
 const AT_ONCE = { platform: "simulated_switch", shortest_run: "0s", shortest_pause: "0s" };
 const LAMP = JSON.stringify({ outputs: [{ ...AT_ONCE, name: "lamp", kind: "light" }] });
 const HEATER = { outputs: [{ ...AT_ONCE, name: "heater", kind: "heating" }] };
 
-async function problemWith(pi: MemoryPi, rule: object): Promise<string> {
+async function problemWith(pi: MemoryPi, rule: object) {
   await pi.setOffice({ advice: { cold: { kind: "temperature", below: 7, ...rule } } });
   const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
-  return sentencesOf(alerts, "rule-ignored", "rule-without-device");
+  return faultsOf(alerts, "rule-ignored", "rule-without-device");
 }
 
 test("a rule that switches no device is a problem", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab", LAMP);
-  assert.equal(await problemWith(pi, { switch: "lamp" }), "");
-  assert.match(await problemWith(pi, { switch: "lmp" }), /"lmp", but finds no such/);
-  assert.equal(await problemWith(pi, { switch: "light", room: "lab" }), "");
-  assert.match(
-    await problemWith(pi, { switch: "light", room: "hall" }),
-    /"light", but finds no such/,
-  );
+  assert.deepEqual(await problemWith(pi, { switch: "lamp" }), []);
+  assert.deepEqual(await problemWith(pi, { switch: "lmp" }), [
+    fault("rule-without-device", { device: "lmp" }),
+  ]);
+  assert.deepEqual(await problemWith(pi, { switch: "light", room: "lab" }), []);
+  assert.deepEqual(await problemWith(pi, { switch: "light", room: "hall" }), [
+    fault("rule-without-device", { device: "light" }),
+  ]);
 });
 
 test("a rule against frost can't name a heater, and is reported if the heater comes later", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab");
   await problemWith(pi, { switch: "heater" });
   await pi.addDevices(HEATER);
-  assert.match(await problemWith(pi, { switch: "heater" }), /"heater" is ignored, .*thermostat/);
+  assert.deepEqual(await problemWith(pi, { switch: "heater" }), [
+    fault("rule-ignored", { device: "heater" }),
+  ]);
   await assert.rejects(problemWith(pi, { below: 8 }), /advice\.cold\.switch: .*thermostat/);
   await pi.setOffice({ advice: { cold: null } });
 });
@@ -73,5 +78,5 @@ test("a new office says to open a window after five minutes of stuffy air", asyn
   await office.run(290_000);
   assert.deepEqual(await advice(), []);
   await office.run(20_000);
-  assert.deepEqual(await advice(), ["Open a window."]);
+  assert.deepEqual(await advice(), [textsIn("en", "advice")("stuffy")]);
 });

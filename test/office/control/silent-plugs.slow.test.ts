@@ -4,11 +4,12 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import "#firmware-bridge/mqtt/switch";
 import type { Problem } from "#base/problems/problem";
-import { problemSentence } from "#base/problems/sentence";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { OutputDocument } from "#office/control/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { textPattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { ZigbeePlug } from "../../support/stand-ins/zigbee-devices.ts";
 import { heatedByPlug } from "./plug-office.ts";
@@ -19,7 +20,7 @@ const PLUGS = {
   "another discovered plug": { platform: "mqtt_switch", discovery_id: "box", entity: "relay" },
   "a plug with a state topic": { platform: "mqtt", topic: `${TOPIC}/set`, state_topic: TOPIC },
 };
-const MAY_BE_ON = /it may still be on$/;
+const MAY_BE_ON = textPattern("problems", "mayBeOn");
 
 /** A cold lab, whose heater has just confirmed that it is on. */
 async function heatedLab(context: TestContext, settings: object) {
@@ -60,7 +61,7 @@ for (const [name, settings] of Object.entries(PLUGS)) {
     const { brief, alert = assert.fail("no alert") } = await shownAfter(MINUTE_MS, 28);
     assert.equal(brief, "null, heating, plug-silent");
     assert.match(alert.text, MAY_BE_ON);
-    assert.match(problemSentence(alert, "pt"), /pode continuar ligado$/);
+    assert.equal(alert.figures.may_be_on, 1);
     assert.match((await shownAfter(4 * MINUTE_MS, 28)).alert?.text ?? "", MAY_BE_ON);
 
     plug.answers = "all";
@@ -120,9 +121,14 @@ test("a plug on Wi-Fi may still be on, until its own timer has ended", async (co
   const { plug, run, shown } = await heatedByPlug(context, "shelly-plus");
   plug.fault = "slow";
   await run(20 * SECOND_MS);
-  assert.match((await shown()).problem ?? "", /^no answer from .*; it may still be on$/);
+  const unreachable = problemPattern("device-unreachable");
+  assert.match(
+    (await shown()).problem ?? "",
+    textPattern("problems", "mayBeOn", { sentence: unreachable }),
+  );
   await run(3 * MINUTE_MS);
-  assert.match((await shown()).problem ?? "", /^no answer from .* its address$/);
+  assert.match((await shown()).problem ?? "", unreachable);
+  assert.doesNotMatch((await shown()).problem ?? "", MAY_BE_ON);
 });
 
 test("a board without a timer, as with ESPHome, may be on while it is silent", async (context) => {

@@ -8,6 +8,7 @@ import { outputTable } from "#office/devices/outputs/tables";
 import { lastReadings } from "#office/devices/stored-readings";
 import { sampleTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
+import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
@@ -162,7 +163,7 @@ test("real processes: after kill -9 another Pi keeps the plug on, and can switch
   await shown("on, by-hand, hall-pi");
   assert.deepEqual(plug.changes, ["on"]);
   const { stdout } = await hall.cli("outputs", "switch", "lab", "lamp", "off");
-  assert.match(stdout, /^lamp in lab: .*switched it off/);
+  assert.match(stdout, pattern`^lamp in lab: ${textPattern("output-reasons", "by-hand-off")}`);
   await shown("off, by-hand, hall-pi");
   assert.deepEqual(plug.changes, ["on", "off"]);
 });

@@ -6,6 +6,7 @@ import { WEEKDAYS } from "#base/time/week";
 import type { OutputDocument } from "#office/control/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { problemPattern } from "../../support/problems.ts";
 import { announceZigbee, zigbeeId } from "../../support/stand-ins/zigbee.ts";
 import { reportOf } from "../report/ask-report.ts";
 
@@ -105,7 +106,7 @@ test("a sleeping valve is asked less and less, and a late answer is not its knob
   await office.run(11 * MINUTE_MS);
   assert.deepEqual(sent, ["21", "23", "21", "21", "21", "21", "21", "21"]);
   assert.deepEqual(await brief(), ["on", null]);
-  assert.match((await shown()).problem ?? "", /does not confirm its setpoint/);
+  assert.match((await shown()).problem ?? "", problemPattern("valve-unconfirmed"));
   change({ setpoint: 21 });
   await office.run(10 * SECOND_MS);
   assert.deepEqual([await brief(), (await shown()).problem], [["on", 21], undefined]);

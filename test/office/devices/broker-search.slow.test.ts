@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 import "#firmware-bridge/mqtt/offers";
 import "#firmware-bridge/mqtt/sensor";
 import "#firmware-bridge/mqtt/switch";
@@ -105,7 +105,7 @@ test("of 500 devices, 64 are listed at a time, and the Pi says so", async (conte
   await addBroker();
   const first = await look();
   const faults = office.pis.flatMap((pi) => pi.context.faults());
-  assert.match(sentencesOf(faults, "too-many-finds"), /only 64 new devices/);
+  assert.deepEqual(faultsOf(faults, "too-many-finds")[0]?.figures, { most: 64 });
   await adopt(first.slice(0, 3));
   const second = await look();
   const ids = new Set([...first, ...second].map(({ id }) => id));

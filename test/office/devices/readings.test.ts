@@ -9,6 +9,7 @@ import { roomsFeature } from "#office/rooms/feature";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { sensorConfig } from "../../support/devices.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { problemPattern } from "../../support/problems.ts";
 
 /** A Pi in the lab with the push sensor `box`. */
 async function lab(context: TestContext, first: object = {}) {
@@ -66,7 +67,10 @@ test("the same value twice, then nothing: the value only gets older", async (con
   await office.run(2 * MINUTE_MS);
   const [reading] = await readings();
   assert.ok(reading?.stale && reading.age_s >= 120, JSON.stringify(reading));
-  assert.match((await problem()) ?? "", /^no values for over 2 min/);
+  assert.match(
+    (await problem()) ?? "",
+    problemPattern("sensor-without-values", { silent_s: "2 min" }),
+  );
 });
 
 test("after impossible values the last good one is old at once, also for rules", async (context) => {

@@ -8,7 +8,7 @@ import type { DeviceDocument, DeviceSettings, FoundDocument } from "#office/devi
 import { foundTable } from "#office/devices/tables";
 import { removal } from "#trust/members/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 import { RegisterChip } from "../../support/stand-ins/i2c.ts";
 
 const PROBE = "28-0316a2795f3c";
@@ -164,7 +164,7 @@ test("a Pi lists at most 64 finds, and says so", async (t) => {
   const { lab, found } = await twoPis(t);
   for (let port = 0; port < 70; port++) lab.files.put("/dev/serial/by-id", { [`usb-${port}`]: "" });
   assert.equal((await found()).length, 64);
-  assert.match(sentencesOf(lab.context.faults(), "too-many-finds"), /only 64 new devices/);
+  assert.deepEqual(faultsOf(lab.context.faults(), "too-many-finds")[0]?.figures, { most: 64 });
 });
 
 test("a hacked Pi can offer only its own hardware, and takes no thermometer", async (t) => {

@@ -7,6 +7,7 @@ import test from "node:test";
 import { routesOf } from "#api/http/router";
 import { metricsText } from "#api/metrics";
 import type { Address } from "#base/id";
+import { fault } from "#base/problems/fault";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import { probeShelly } from "#firmware-bridge/wifi/shelly-sensor";
@@ -15,7 +16,7 @@ import { lookingTable } from "#office/devices/tables";
 import { readsOf } from "../../daemon/hostile-entries.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 import { heatedByPlug } from "../control/plug-office.ts";
 
@@ -36,12 +37,12 @@ test("the huge status of a false Shelly is not decoded, and is a problem", async
 
   await lab.call("GET /v1/found-devices");
   await office.run(20 * SECOND_MS);
-  const said = () => sentencesOf(lab.context.faults(), "answer-too-long");
+  const found = () => faultsOf(lab.context.faults(), "answer-too-long");
   await until("the problem", async () => {
     await office.run(SECOND_MS);
-    return said() !== "";
+    return found().length > 0;
   });
-  assert.ok(said().startsWith(address));
+  assert.deepEqual(found(), [fault("answer-too-long", { address })]);
   assert.ok(parse.mock.calls.every(({ arguments: [text] }) => text.length < status.length));
 });
 

@@ -17,6 +17,7 @@ import { newReadings } from "#office/history/readings";
 import { roomsFeature } from "#office/rooms/feature";
 import { sensorsFeature } from "#office/sensors/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { sentenceOf } from "../../support/problems.ts";
 
 const SILENCE_MS = 15 * MINUTE_MS;
 
@@ -119,7 +120,7 @@ test("a sensor that reports only changes keeps its values while it lives", async
   }
   await office.run(SILENCE_MS);
   assert.deepEqual([shown("motion"), shown("temperature")], ["stale", "stale"]);
-  assert.match((await problem()) ?? "", /silent for over 15 min: check its battery/);
+  assert.equal(await problem(), sentenceOf("sensor-silent", { silent_s: 900 }));
 });
 
 test("an error code ends a value at once, and the others go on", async (t) => {
@@ -144,7 +145,7 @@ test("a chatty device is slowed down and named, and its last value arrives", asy
   await office.run(11 * SECOND_MS);
   assert.ok(written.length <= 20, `${written.length} writes`);
   assert.equal(shown("contact"), true);
-  assert.match((await problem()) ?? "", /sends too often/);
+  assert.equal(await problem(), sentenceOf("sensor-chatty"));
 });
 
 test("a chatty device's values stay fresh, also if only some Pis hear it", async (t) => {
@@ -156,7 +157,7 @@ test("a chatty device's values stay fresh, also if only some Pis hear it", async
   await office.run(11 * SECOND_MS);
 
   assert.equal(shown("temperature"), 21);
-  assert.match((await problem()) ?? "", /sends too often/, `${first.host.name} hears nothing`);
+  assert.equal(await problem(), sentenceOf("sensor-chatty"), `${first.host.name} hears nothing`);
   const [device] = await reader.call<DeviceDocument[]>("GET /v1/devices");
   assert.deepEqual(device?.heard_by, [second.host.id]);
 });

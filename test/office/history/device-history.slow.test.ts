@@ -11,7 +11,7 @@ import { roomsFeature } from "#office/rooms/feature";
 import { passagesTable } from "#office/rooms/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
@@ -111,9 +111,9 @@ test("a reached limit needs attention on every Pi, until its cause has ended", a
   for (let at = 0; at < SERIES_PER_ORIGIN_MAX; at++) lab.measure(21, { sensor: `s${at}` });
   lab.measure(21, { sensor: "new" });
   await office.run(20_000);
-  assert.match(sentencesOf(problems(), "too-many-series"), /^the history of new is not stored/);
+  assert.deepEqual(faultsOf(problems(), "too-many-series")[0]?.figures, { device: "new" });
   await office.run(6 * MINUTE_MS);
-  assert.equal(sentencesOf(problems(), "too-many-series"), "");
+  assert.deepEqual(faultsOf(problems(), "too-many-series"), []);
 });
 
 test("too many doors and names of rooms are faults", async (context) => {

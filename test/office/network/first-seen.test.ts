@@ -4,7 +4,9 @@ import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import type { AnswerDocument } from "#office/ask/schemas";
 import { sightingsById } from "#office/network/first-seen";
 import { firstSeenTable, hostTable, SIGHTINGS_MAX } from "#office/network/tables";
+import { pattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { en, opening } from "../ask/answer-patterns.ts";
 import { hostsOf, macOf } from "./searching-office.ts";
 
 const LAPTOP = macOf(0);
@@ -35,9 +37,9 @@ test("a host is new for a week, but not on the first day or after a holiday", as
   const { pi, skipDays, forgetLaptop } = await officeWithLaptop(context);
   const first = firstSeen(pi);
   pi.see(macOf(2), "10.0.0.7");
-  assert.match(await ask(pi, "any new devices"), /^I can't tell yet.*\n.*10\.0\.0\.7/);
+  assert.match(await ask(pi, "any new devices"), pattern`^${en("devicesLearning")}\n.*10\.0\.0\.7`);
   await skipDays(4);
-  assert.match(await ask(pi, "any new devices"), /^No device/);
+  assert.match(await ask(pi, "any new devices"), opening(en("devicesNoneNew")));
 
   forgetLaptop();
   await skipDays(30);

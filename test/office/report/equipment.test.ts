@@ -5,6 +5,7 @@ import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { reportFeature } from "#office/report/feature";
 import { roomChange } from "#office/rooms/changes";
 import { hoursChange } from "#office/thermostats/changes";
+import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -71,6 +72,6 @@ test("a new office is not told to check its sensors for the week before it began
   pi.measure(21);
   assert.match(
     await office.wait(pi.use(reportFeature).summary()),
-    /^The office from .*\nThere are no readings from this period.*$/,
+    pattern`^${textPattern("findings", "summary")}\n${textPattern("findings", "noData")}$`,
   );
 });

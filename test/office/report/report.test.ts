@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { Formats } from "#base/language/formats";
+import { textsIn } from "#base/language/translate";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import type { Encoded } from "#feature/operation";
@@ -116,15 +117,17 @@ test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
 
   await pi.setOffice({ week: { holidays: [], monday: "08:00-18:00" }, office: { language: "pt" } });
   pi.host.parts.clock.step(7 * DAY_MS);
-  assert.equal(
-    await office.wait(pi.use(reportFeature).summary()),
-    `O escritório de 2026-01-05 a 2026-01-11:
-Só há dados de parte do tempo em Lab (3 %). Verifique os sensores, se não forem novos.
-O ar esteve viciado em Lab (2 h). Areje mais vezes.
-Esteve demasiado frio em Lab (2,2 h).
-Temperatura mínima / média / máxima:
-Lab: 18,0 / 21,8 / 26,0 °C`,
-  );
+
+  const finding = textsIn("pt", "findings");
+  const summary = await office.wait(pi.use(reportFeature).summary());
+  assert.deepEqual(summary.split("\n"), [
+    finding("summary", { first: "2026-01-05", last: "2026-01-11" }),
+    finding("gaps", { rooms: "Lab (3 %)" }),
+    finding("bad-air", { rooms: "Lab (2 h)" }),
+    finding("too-cold", { rooms: "Lab (2,2 h)" }),
+    finding("temperatures"),
+    "Lab: 18,0 / 21,8 / 26,0 °C",
+  ]);
 });
 
 test("a week's temperatures end at the local midnight", async (t) => {
@@ -328,9 +331,11 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
   ]);
   const cold = { type: "too-cold", unit: "h", rooms: [{ name: "$&", value: 12.4 }] } as const;
   const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
+  const t = textsIn("en", "findings");
+  const [sentence] = findingSentences(report, new Formats("en"));
   assert.equal(
-    findingSentences(report, new Formats("en"))[0],
-    "It was too cold in $& (12 h) and 2 other rooms.",
+    sentence,
+    t("too-cold", { rooms: `$& (12 h) and ${t("otherRooms", { count: 2 })}` }),
   );
 });
 

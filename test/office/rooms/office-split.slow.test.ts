@@ -10,6 +10,7 @@ import { PROGRAM } from "../../support/cli-harness.ts";
 import { BOX } from "../../support/devices.ts";
 import { type Host, Lan, lanMissing } from "../../support/lan.ts";
 import { until } from "../../support/until.ts";
+import { en } from "../ask/answer-patterns.ts";
 
 /** The time limit for a start or a reconnection on a busy machine. */
 const MEET_MS_MAX = 60_000;
@@ -98,11 +99,11 @@ test("after a network split, both halves agree on what people set and did", {
   assert.equal(counted(two), 2);
   assert.match(
     ask(two, "target lab")?.answer ?? "",
-    /^Lab: the target is 24 degrees, set by the recovery key/,
+    en("target", { room: "Lab", value: "24 degrees", person: "the recovery key" }),
   );
   assert.match(
     ask(ahead, "target lab")?.answer ?? "",
-    /^Lab: the target is 20 degrees, set by the recovery key/,
+    en("target", { room: "Lab", value: "20 degrees", person: "the recovery key" }),
   );
   two.plug("br0");
   await until("the halves agree", () => digest(one) === digest(two), MEET_MS_MAX);
@@ -181,9 +182,12 @@ test("every Pi knows who is in and where, until their device leaves", {
       await until(`${question}: ${text}`, isRight, MEET_MS_MAX);
       return answer;
     };
-    await answered("who's at the office", /^1 person in the office: Ana\./);
+    await answered("who's at the office", en("peopleIn", { count: "1 person", people: "Ana" }));
     await answered("who is in room 0", /^Room 0: Ana\b/);
-    const where = await answered("where is ana", /^Ana is in the office \(room 0\b/);
+    const where = await answered(
+      "where is ana",
+      en("personInWith", { person: "Ana", details: /room 0\b.*/ }),
+    );
     assert.deepEqual(where?.sources, [one.get<{ id: string }>("/v1/node")?.id]);
   }
   // She is unknown at first if her name reaches the third Pi before the search of her network does.
@@ -215,7 +219,7 @@ test("every Pi knows who is in and where, until their device leaves", {
     assert.ok(Date.parse(person(host, "Ana")?.since ?? "") >= since);
   }
   await until("watch reports that Ana left", () => watched.includes("Ana left"), MEET_MS_MAX);
-  assert.match(ask(two, "where is ana")?.answer ?? "", /^Ana is not in the office, last seen /);
+  assert.match(ask(two, "where is ana")?.answer ?? "", en("personAway", { person: "Ana" }));
   assert.equal(two.send("DELETE", `/v1/people/Ana/devices/${mac}`).status, "204");
   await until("the device is no longer shown", showNoDevice, MEET_MS_MAX);
 });

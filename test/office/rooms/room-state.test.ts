@@ -8,6 +8,7 @@ import { passwordChange } from "#office/devices/changes";
 import { roomChange, sensorChoice } from "#office/rooms/changes";
 import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { en } from "../ask/answer-patterns.ts";
 
 const PIR = { kind: "motion", sensor: "pir" } as const;
 const HEATER = "outputs: [{ platform: simulated_switch, name: radiator, kind: heating }]";
@@ -21,13 +22,13 @@ test("a setting decides whether a room can be free, and answers agree", async (c
   assert.equal((await lab(pi)).state_reason, "no-source");
   pi.measure(0, PIR);
   assert.equal((await lab(pi)).state, "free");
-  assert.match(await ask(pi, "which room is free"), /free \(1\): lab/);
+  assert.match(await ask(pi, "which room is free"), en("freeRooms", { count: 1, rooms: "lab" }));
 
   await pi.change([roomChange(await lab(pi), { bookable: false })]);
   await pi.change([roomChange(await lab(pi), { floor: "2" })]);
   assert.equal((await lab(pi)).state, "empty");
-  assert.match(await ask(pi, "which room is free"), /no room is free/);
-  assert.match(await ask(pi, "is the lab free"), /probably empty/);
+  assert.match(await ask(pi, "which room is free"), en("noneFree"));
+  assert.match(await ask(pi, "is the lab free"), en("roomEmpty"));
 });
 
 test("people count before a booking, and a failing calendar frees no room", async (context) => {
@@ -51,8 +52,8 @@ test("people count before a booking, and a failing calendar frees no room", asyn
   fetcher.readFeed = async () => err("it is down");
   assert.equal(await stateAfter(0, 6 * MINUTE_MS), "booked null");
   assert.equal(await stateAfter(HOUR_MS), "unknown calendar-offline");
-  assert.match(await ask(pi, "is the lab free"), /I don't know/);
-  assert.match(await ask(pi, "is the lab booked"), /may be out of date/);
+  assert.match(await ask(pi, "is the lab free"), en("calendarOffline"));
+  assert.match(await ask(pi, "is the lab booked"), en("bookingsUnknown"));
   pi.measure(1, PIR);
   assert.equal(await stateAfter(0), "in-use null");
 });
@@ -84,8 +85,8 @@ test("only thermostats and rules with an effect follow a target", async (context
   assert.equal(await warningOf("hall"), undefined);
   assert.match(String(await warningOf("lab")), /nothing in lab follows/);
   assert.equal((await lab(pi)).targets.temperature?.value, 22);
-  assert.match(await ask(pi, "target in the lab"), /Nothing in lab follows/);
-  assert.match(await ask(pi, "set the lab to 23"), /Nothing in lab follows/);
+  assert.match(await ask(pi, "target in the lab"), en("notFollowed", { room: "lab" }));
+  assert.match(await ask(pi, "set the lab to 23"), en("notFollowed", { room: "lab" }));
 
   const warm = { kind: "temperature", above_target: 2 };
   const elsewhere = { ...warm, room: "hall", say: "Warm" };

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { textsIn } from "#base/language/translate";
+import { fault } from "#base/problems/fault";
 import { mappingOf, patchBetween, type Values } from "#base/settings/values";
 import { settingsFeature } from "#office/settings/feature";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { settingsDocument } from "#office/settings/view";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet } from "../../support/office-site.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 import { SettingsPi } from "./settings-pi.ts";
 
 const MINUTE_MS = 60_000;
@@ -45,9 +47,11 @@ test("a new office has advice for stuffy air, which can be changed and removed l
     meet([lab, hall], round);
     return rules();
   };
-  assert.deepEqual(rules(), [[1_000, "Open a window."]]);
-  assert.deepEqual(after({ office: { language: "pt" } }, 1), [[1_000, "Abra uma janela."]]);
-  assert.deepEqual(after({ advice: { stuffy: { above: 900 } } }, 2), [[900, "Abra uma janela."]]);
+  const inPortuguese = textsIn("pt", "advice")("stuffy");
+
+  assert.deepEqual(rules(), [[1_000, textsIn("en", "advice")("stuffy")]]);
+  assert.deepEqual(after({ office: { language: "pt" } }, 1), [[1_000, inPortuguese]]);
+  assert.deepEqual(after({ advice: { stuffy: { above: 900 } } }, 2), [[900, inPortuguese]]);
   assert.deepEqual(after({ advice: { stuffy: null } }, 3), []);
   assert.deepEqual([hall.view().values.advice, hall.view().refused], [undefined, []]);
   assert.equal(after({ advice: READY_RULES }, 4).length, Object.keys(READY_RULES).length);
@@ -96,10 +100,9 @@ test("keys that are right alone but not together are named, and can be repaired"
   meet([lab, hall], 1);
   assert.equal(lab.settings.now.influx.url, "");
   assert.deepEqual(lab.view().values, { advice: { stuffy }, presence: { away_after: "5min" } });
-  assert.match(
-    sentencesOf(lab.settings.faults(), "settings-refused"),
-    /not applied: influx.bucket \(\+2\)/,
-  );
+  assert.deepEqual(faultsOf(lab.settings.faults(), "settings-refused"), [
+    fault("settings-refused", { keys: "influx.bucket (+2)" }),
+  ]);
   assert.match(lab.view().refused[0]?.reason ?? "", /influx: set one of bucket, database/);
   lab.set({ occupancy: { reset: "" } });
   lab.set({ influx: { database: null } });

@@ -3,7 +3,7 @@ import test from "node:test";
 import { zoneTable } from "#office/settings/tables";
 import { officeWeek } from "#office/settings/week";
 import { meet } from "../../support/office-site.ts";
-import { sentencesOf } from "../../support/problems.ts";
+import { faultsOf } from "../../support/problems.ts";
 import { SettingsPi } from "./settings-pi.ts";
 
 function piIn(zone: string, rank: number): SettingsPi {
@@ -27,7 +27,7 @@ test("Pis in different zones take that of the oldest one, until the office sets 
 
 test("a zone that a Pi doesn't know is refused or reported", () => {
   const pi = piIn("Mars/Olympus", 0);
-  assert.match(sentencesOf(pi.settings.faults(), "time-zone-unknown"), /set office\.time_zone/);
+  assert.equal(faultsOf(pi.settings.faults(), "time-zone-unknown").length, 1);
   for (const zone of ["Mars/Olympus", "BST", "+01:00"]) {
     assert.match(pi.refusal({ office: { time_zone: zone } }), /such as "Europe\/Lisbon"/);
   }

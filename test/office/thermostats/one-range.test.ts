@@ -9,6 +9,7 @@ import { targetChange } from "#office/rooms/changes";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { en } from "../ask/answer-patterns.ts";
 import { reportOf } from "../report/ask-report.ts";
 
 interface Scene {
@@ -67,7 +68,9 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
     if (isSo) found.push(word);
   }
   assert.equal(lookOf(problems), found[0]);
-  assert.equal(/is (hot|cold|stuffy)/.test(await ask("is the lab comfortable")), found.length > 0);
+
+  const uncomfortable = en("roomNotFine", { qualities: /(hot|cold|stuffy).*/ });
+  assert.equal(uncomfortable.test(await ask("is the lab comfortable")), found.length > 0);
 
   const { advice } = await pi.call<RoomDocument>("GET /v1/rooms/lab");
   const hasAdvice = advice.includes(READY_RULES.ac.say);

@@ -8,6 +8,8 @@ import { hoursChange } from "#office/thermostats/changes";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { sentenceOf } from "../../support/problems.ts";
+import { summaryOf } from "./summary.ts";
 
 const FREE = { platform: "relay", shortest_run: "0s", shortest_pause: "0s" };
 const HEATER = { name: "heater", kind: "heating", pin: 17, ...FREE };
@@ -26,12 +28,12 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
   const set = (wish: object, sender?: object) =>
     desk.call<ThermostatDocument>("PUT /v1/thermostats/lab", wish, sender);
   const target = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
-  /** The heater's state and the thermostat's sentence, soon after the room had a temperature. */
+  /** The heater's state and the thermostat's aim, soon after the room had a temperature. */
   const at = async (degC: number) => {
     lab.measure(degC);
     await office.run(16 * SECOND_MS);
-    const { because } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
-    return `${lab.device("heater").state}: ${because}`;
+    const thermostat = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
+    return `${lab.device("heater").state}: ${summaryOf(thermostat)}`;
   };
   const jumpTo = async (time: string) => {
     for (const { host } of office.pis) {
@@ -46,18 +48,18 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
 
 test("a new thermostat is off, and heats only on working days once it is on", async (context) => {
   const { desk, set, at, jumpTo } = await heatedLab(context);
-  assert.equal(await at(18), "off: Off. It heats only against frost.");
+  assert.equal(await at(18), "off: off");
   await set({ mode: "heat" }, VISITOR);
-  assert.equal(await at(18), "on: 21 °C for working hours until 18:00.");
+  assert.equal(await at(18), "on: working 21 until 01-05 18:00");
   await jumpTo("2026-01-10T10:00Z");
-  assert.equal(await at(19.5), "off: Saving until Monday 6:30.");
-  assert.match(await at(15), /^on: Saving/);
+  assert.equal(await at(19.5), "off: saving 16 until 01-12 06:30");
+  assert.match(await at(15), /^on: saving [^,]*$/);
   await desk.setOffice({ week: { holidays: ["01-12"] } });
   await jumpTo("2026-01-12T10:00Z");
-  assert.equal(await at(19), "off: Saving until Tuesday 6:00.");
+  assert.equal(await at(19), "off: saving 16 until 01-13 06:00");
   await jumpTo("2026-01-13T06:00Z");
-  assert.equal(await at(19), "on: Getting to 21 °C for the start of work at 8:00.");
-  assert.match(await at(20.5), /^on: Getting to/);
+  assert.equal(await at(19), "on: early 21 until 01-13 08:00");
+  assert.match(await at(20.5), /^on: early [^,]*$/);
 });
 
 test("a room has its own hours, and is warm outside them for somebody who is there", async (context) => {
@@ -66,9 +68,9 @@ test("a room has its own hours, and is warm outside them for somebody who is the
   const own = hoursChange("lab", { ...hours, monday: "14:00-16:00" });
   await assert.rejects(desk.call("POST /v1/changes", { changes: [own] }, VISITOR), { status: 401 });
   await desk.change([own]);
-  assert.equal(await at(19), "off: Saving until 12:00.");
+  assert.equal(await at(19), "off: saving 16 until 01-05 12:00");
   lab.measure(1, { kind: "motion", sensor: "pir" });
-  assert.equal(await at(19), "on: 21 °C while somebody is in the room.");
+  assert.equal(await at(19), "on: occupied 21");
 });
 
 test("a person's target ends at midnight, unless she makes it the usual one", async (context) => {
@@ -79,20 +81,20 @@ test("a person's target ends at midnight, unless she makes it the usual one", as
   };
   await target(23);
   await jumpTo("2026-01-05T23:50Z");
-  assert.equal(await at(22), "on: 23 °C until midnight, then back to the schedule.");
+  assert.equal(await at(22), "on: today 23 until 01-06 00:00");
   assert.deepEqual(await shown(), [23, false]);
   await jumpTo("2026-01-06T00:00Z");
-  assert.match(await at(22), /^off: Saving/);
+  assert.match(await at(22), /^off: saving [^,]*$/);
   assert.deepEqual(await shown(), [21, true]);
   await target(23);
   await assert.rejects(set({ usual: 30 }, VISITOR), { status: 403 });
   await set({ usual: 23 }, VISITOR);
-  assert.match(await at(22), /^on: 23 °C until midnight/, "she stays warm outside working hours");
+  assert.match(await at(22), /^on: today 23 [^,]*$/, "she stays warm outside working hours");
   await jumpTo("2026-01-07T09:00Z");
-  assert.equal(await at(22), "on: 23 °C for working hours until 18:00.");
+  assert.equal(await at(22), "on: working 23 until 01-07 18:00");
   assert.equal((await set({ usual: 22 })).state, "working");
   await set({ preset: "saving" }, VISITOR);
-  assert.equal(await at(22), "off: Saving until midnight, then back to the schedule.");
+  assert.equal(await at(22), "off: today 16 until 01-08 00:00, saving");
 });
 
 test("a Pi with a wrong clock refuses a target, instead of losing it", async (context) => {
@@ -120,7 +122,7 @@ test("one of two Pis still has Friday's time after a power cut, and Monday is wa
   await lab.start();
   desk.host.parts.clock.step(3 * DAY_MS);
   desk.measure(50, { kind: "humidity" });
-  assert.equal(await at(18), "on: 21 °C for working hours until 18:00.");
+  assert.equal(await at(18), "on: working 21 until 01-12 18:00");
 });
 
 test("all Pis start without a clock, and neither the last hour nor an old target goes on", async (context) => {
@@ -133,9 +135,9 @@ test("all Pis start without a clock, and neither the last hour nor an old target
   }
   for (const pi of office.pis) await pi.start();
   await office.run(MINUTE_MS);
-  assert.equal(await at(18), "off: Saving, because no Pi knows the time of day.");
+  assert.equal(await at(18), "off: no-clock 16");
   await target(22);
-  assert.match(await at(18), /^on: 22 °C/);
+  assert.match(await at(18), /^on: today 22[^,]*$/);
 });
 
 test("off stays off over a restart, keeps the target, and still protects from frost", async (context) => {
@@ -145,9 +147,9 @@ test("off stays off over a restart, keeps the target, and still protects from fr
   await at(10);
   for (const pi of office.pis) pi.kill("powerCut");
   for (const pi of office.pis) await pi.start();
-  assert.match(await at(10), /^off: Off/);
+  assert.equal(await at(10), "off: off");
   await lab.switch("lab", "heater", { state: "off" });
-  assert.equal(await at(6.5), "on: Heating to 8 °C, to protect the room from frost.");
+  assert.equal(await at(6.5), "on: frost 8");
   assert.match(await at(7.5), /^on/);
   assert.match(await at(8), /^off/);
   assert.equal((await set({ mode: "heat" })).target, 12);
@@ -160,15 +162,15 @@ test("the heater pauses at an open window, also against a person, with true rece
   await at(17);
   await desk.switch("lab", "heater", { state: "on" });
   lab.measure(0, { kind: "contact", sensor: "window" });
-  assert.equal(await at(17), "off: Paused while a window is open.");
+  assert.equal(await at(17), "off: window");
   assert.match(await at(6), /^on/);
   const receipts = await desk.call<ReceiptDocument[]>("GET /v1/outputs/lab/heater/receipts");
   assert.deepEqual(
-    receipts.map(({ because, valid }) => valid && because),
+    receipts.map(({ reason, valid }) => valid && reason),
     [
-      "The temperature is 6 °C, so the room is protected from frost.",
-      "A window is open.",
-      "The temperature is 17 °C, and the target is 21 °C.",
+      { type: "frost", kind: "temperature", value: 6 },
+      { type: "window" },
+      { type: "thermostat", aim: "today", kind: "temperature", value: 17, target: 21 },
     ],
   );
 });
@@ -236,8 +238,8 @@ test("a shared boiler runs while any of its rooms needs it", async (context) => 
   const boilerAt = async (inLab: number, inHall: number) => {
     lab.measure(inHall, { room: "hall", sensor: "hall" });
     await at(inLab);
-    const { state, because } = await lab.call<OutputDocument>("GET /v1/outputs/desk/boiler");
-    return `${state}: ${because}`;
+    const { state, reason } = await lab.call<OutputDocument>("GET /v1/outputs/desk/boiler");
+    return { state, ...reason };
   };
   await boilerAt(22, 22);
   const all = await desk.call<ThermostatDocument[]>("GET /v1/thermostats");
@@ -247,9 +249,9 @@ test("a shared boiler runs while any of its rooms needs it", async (context) => 
   );
   await target(21);
   await desk.call("PUT /v1/thermostats/hall", { mode: "heat" });
-  assert.equal(await boilerAt(18, 22), "on: The room lab needs it.");
-  assert.equal(await boilerAt(22, 18), "on: The room hall needs it.");
-  assert.equal(await boilerAt(22, 22), "off: None of its rooms needs it.");
+  assert.deepEqual(await boilerAt(18, 22), { state: "on", type: "needed", room: "lab" });
+  assert.deepEqual(await boilerAt(22, 18), { state: "on", type: "needed", room: "hall" });
+  assert.deepEqual(await boilerAt(22, 22), { state: "off", type: "not-needed" });
 });
 
 test("a boiler does not run for a valve that fails to open, or has stopped answering", async (context) => {
@@ -277,10 +279,7 @@ test("a shared lamp, and a boiler for a mistyped room, are reported", async (con
   const outputs = await desk.call<OutputDocument[]>("GET /v1/outputs");
   assert.deepEqual(
     outputs.flatMap(({ problem }) => problem ?? []),
-    [
-      'there is no room "hall": correct for_rooms',
-      "only heating and cooling can be shared by rooms: remove for_rooms",
-    ],
+    [sentenceOf("shared-room-unknown", { room: "hall" }), sentenceOf("sharing-impossible")],
   );
 });
 

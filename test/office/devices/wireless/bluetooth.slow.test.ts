@@ -13,6 +13,8 @@ import {
   scanResponse,
   thermometer,
 } from "#test/support/stand-ins/radio";
+import { pattern } from "../../../support/catalogue-texts.ts";
+import { problemPattern, sentenceOf } from "../../../support/problems.ts";
 import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 
 const mac = addressOf(1);
@@ -76,15 +78,18 @@ test("a low battery and a silent sensor need attention once, and no Pi does", as
   const [low, ...others] = await troubled();
   assert.deepEqual(
     [low?.room, low?.state, low?.battery, low?.heard_by?.length, low?.problem, others],
-    ["lab", "ok", 9, 3, "its battery is low (9 %): replace it", []],
+    ["lab", "ok", 9, 3, sentenceOf("battery-low", { percent: 9 }), []],
   );
   assert.ok(Math.abs((low?.signal ?? 0) + 60) <= 2);
   sender.signals = [];
   await run(20 * MINUTE_MS);
   const [silent, ...more] = await troubled();
   assert.deepEqual([silent?.state, silent?.heard_by, more], ["failing", [], []]);
-  assert.match(silent?.problem ?? "", /silent.*check its battery/);
-  assert.doesNotMatch(JSON.stringify(await pi.call("GET /v1/nodes")), /silent/);
+  assert.match(silent?.problem ?? "", problemPattern("sensor-silent"));
+  assert.doesNotMatch(
+    JSON.stringify(await pi.call("GET /v1/nodes")),
+    pattern`sensor-silent|${problemPattern("sensor-silent")}`,
+  );
 });
 
 test("sensors are found while somebody looks, and an adopted one has a value at once", async (t) => {
@@ -147,7 +152,7 @@ test("the nearest Pis listen, follow a sensor that moves, and stay with a dead o
   await run(16 * MINUTE_MS);
   const [device] = await pi.call<DeviceDocument[]>("GET /v1/devices");
   assert.deepEqual([hearing().sort(), before.length], [before, 3]);
-  assert.match(device?.problem ?? "", /silent/);
+  assert.match(device?.problem ?? "", problemPattern("sensor-silent"));
 
   await pi.change(removalChanges(ID));
   await run(MINUTE_MS);
