@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { writeSeries } from "#demo/past";
 import { bucketOf, toSteps } from "#office/history/storage/bucket";
-import { idOf } from "#test/support/api-fake-office";
+import { idOf } from "#test/support/example-views";
 import { RealOffice } from "#test/support/real-office";
 import { median, processorMs } from "../measuring.ts";
 import { reportGoal } from "../report.ts";

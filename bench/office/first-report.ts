@@ -8,7 +8,7 @@ import { bucketOf, toSteps } from "#office/history/storage/bucket";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { encodeSegment, type SeriesName } from "#office/history/storage/segment";
 import type { ReportDocument } from "#office/report/schemas";
-import { idOf } from "#test/support/api-fake-office";
+import { idOf } from "#test/support/example-views";
 import { RealOffice } from "#test/support/real-office";
 import { processorMs, until } from "../measuring.ts";
 import { profile } from "../profile.ts";

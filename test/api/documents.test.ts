@@ -4,7 +4,7 @@ import { instant, seconds } from "#feature/fields";
 import type { MeshDocument } from "#office/nodes/schemas";
 import { readingDocument, roomDocument } from "#office/rooms/schemas";
 import type { SelfDocument } from "#office/status/schemas";
-import { idOf, reading, WALL_MS } from "../support/api-fake-office.ts";
+import { idOf, reading, WALL_MS } from "../support/example-views.ts";
 import { MemoryOffice } from "../support/memory-office.ts";
 
 test("a duration is in seconds with one decimal", () => {

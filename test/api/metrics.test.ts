@@ -4,8 +4,8 @@ import { metricsText } from "#api/metrics";
 import { networkFeature } from "#office/network/feature";
 import { peopleFeature } from "#office/people/feature";
 import { readingMetrics } from "#office/rooms/metrics";
-import { idOf, reading } from "../support/api-fake-office.ts";
 import { ask, serve } from "../support/api-harness.ts";
+import { idOf, reading } from "../support/example-views.ts";
 
 test("a reading has the documented labels", async () => {
   const text = await metricsText(

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { scrapeTargets } from "#office/nodes/operations";
-import { idOf, node } from "../support/api-fake-office.ts";
 import { ask, assertProblem, serve } from "../support/api-harness.ts";
+import { idOf, node } from "../support/example-views.ts";
 
 const labels = (name: string, number: number) => ({
   node_name: name,

@@ -12,7 +12,7 @@ import {
 } from "#integrations/announcements";
 import { announcedTable, REPLACED_MAX } from "#integrations/tables";
 import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
-import { idOf } from "../support/api-fake-office.ts";
+import { idOf } from "../support/example-views.ts";
 
 const ALL = [1, 2, 3, 4].map(idOf).sort();
 

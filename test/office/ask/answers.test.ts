@@ -6,7 +6,7 @@ import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { answerQuestion } from "#office/ask/ask";
 import type { AskView } from "#office/ask/view";
 import type { OccupancyView, ReadingView } from "#office/rooms/views";
-import { idOf, node, reading } from "../../support/api-fake-office.ts";
+import { idOf, node, reading } from "../../support/example-views.ts";
 import { OFFICE } from "./office.ts";
 
 async function answerText(question: string, view: AskView): Promise<string> {

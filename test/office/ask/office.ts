@@ -7,7 +7,7 @@ import type { ChartPoint } from "#office/history/charts";
 import type { HostDocument } from "#office/network/schemas";
 import type { FullRoomView, ReadingView, TargetView } from "#office/rooms/views";
 import { limitsOf } from "#office/thermostats/comfort";
-import { idOf, node, output, reading } from "../../support/api-fake-office.ts";
+import { idOf, node, output, reading } from "../../support/example-views.ts";
 
 /** A Tuesday, 15:30. */
 const NOW_MS = new Date(2026, 10, 24, 15, 30).getTime();

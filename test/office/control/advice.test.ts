@@ -7,7 +7,7 @@ import { Advice, AdviceHistory } from "#office/control/advice";
 import type { StoredReading } from "#office/devices/stored-readings";
 import { sampleTable } from "#office/devices/tables";
 import type { RoomView, TargetView } from "#office/rooms/views";
-import { reading } from "../../support/api-fake-office.ts";
+import { reading } from "../../support/example-views.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 
 const timeAt =

@@ -6,7 +6,7 @@ import { DAY_MS } from "#base/time/time";
 import { rollUp } from "#office/history/storage/bucket";
 import { spanStart, TIERS } from "#office/history/storage/tiers";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
-import { idOf } from "../../support/api-fake-office.ts";
+import { idOf } from "../../support/example-views.ts";
 import { HistoryRig, HOUR_MS, readingEntry } from "./history-rig.ts";
 
 /** A recorder that hears four Pis, and runs an hour at a time. */

@@ -6,7 +6,7 @@ import { bucketOf } from "#office/history/storage/bucket";
 import { PLANS, spanStart } from "#office/history/storage/tiers";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
 import { inOwnMounts, mountsMissing } from "../../mesh/store/store-own-mounts.ts";
-import { idOf } from "../../support/api-fake-office.ts";
+import { idOf } from "../../support/example-views.ts";
 import { rigOf } from "./filling-rig.ts";
 import { HOUR_MS, readingEntry, START_MS } from "./history-rig.ts";
 

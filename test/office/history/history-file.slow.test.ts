@@ -15,7 +15,7 @@ import { err } from "#base/result";
 import { bucketOf } from "#office/history/storage/bucket";
 import type { HistoryFile } from "#office/history/storage/file-port";
 import { SeriesIndex } from "#office/history/storage/series-index";
-import { idOf } from "../../support/api-fake-office.ts";
+import { idOf } from "../../support/example-views.ts";
 import { HistoryRig, HOUR_MS, MINUTE_MS, readingEntry, START_MS } from "./history-rig.ts";
 
 const OTHER = idOf(2);

@@ -9,7 +9,7 @@ import { Slices } from "#office/history/slices";
 import type { HistoryFile } from "#office/history/storage/file-port";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import { SegmentStore } from "#office/history/storage/segment-store";
-import { idOf } from "../../support/api-fake-office.ts";
+import { idOf } from "../../support/example-views.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { sampleOf } from "../../support/office-site.ts";
 

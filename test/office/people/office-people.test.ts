@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import type { NodeView } from "#office/nodes/nodes";
 import { roomOfPerson } from "#office/people/person-room";
-import { idOf, node } from "../../support/api-fake-office.ts";
+import { idOf, node } from "../../support/example-views.ts";
 
 test("a person's room is only known if the Pis of other rooms could see the device too", () => {
   const at = (number: number, room: string, ...addresses: string[]) =>

@@ -8,7 +8,7 @@ import type { HistoryFile } from "#office/history/storage/file-port";
 import { encodeSegment } from "#office/history/storage/segment";
 import { reportFeature } from "#office/report/feature";
 import { simHash } from "../../simulator/trust.ts";
-import { idOf } from "../../support/api-fake-office.ts";
+import { idOf } from "../../support/example-views.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 const ROOMS = 300;

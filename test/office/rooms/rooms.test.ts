@@ -12,7 +12,7 @@ import { roomRules } from "#office/rooms/chosen-sensors";
 import { type RoomRule, roomValue } from "#office/rooms/room-rule";
 import { roomViews } from "#office/rooms/rooms";
 import { targetTable } from "#office/rooms/tables";
-import { idOf } from "../../support/api-fake-office.ts";
+import { idOf } from "../../support/example-views.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews } from "../../support/reading-views.ts";
