@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { TestContext } from "node:test";
 import { parse } from "yaml";
 import { callOperation } from "#api/call";
 import { sendChanges } from "#api/client/changes";
@@ -43,7 +42,7 @@ import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
 import { World, type WorldOptions } from "../simulator/world.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
 import { officeChanges } from "./office-changes.ts";
-import { sampleOf, simSigning } from "./office-site.ts";
+import { simSigning } from "./office-site.ts";
 import { settle } from "./settle.ts";
 import { StandInBroker } from "./stand-ins/broker.ts";
 import { MemoryHeader } from "./stand-ins/gpio.ts";
@@ -182,7 +181,7 @@ export class MemoryPi {
       },
       hash: replica.ports.hash,
       addresses: () => [],
-      urls: () => [`http://192.0.2.${office.pis.indexOf(this) + 1}:8080`],
+      urls: () => office.urlsOf(this),
       officeUrl: () => undefined,
       openBroker: (subscription) => office.openBroker(this)(subscription),
       joinedAs: (id) => office.joinedAs(id),
@@ -231,16 +230,28 @@ export class MemoryPi {
     return this.devices.get(name) ?? assert.fail(`${this.host.name} has no output ${name}`);
   }
 
-  /** Writes a sample, past the checks and filters of a sensor. It is promised every 10 minutes. */
-  measure(
-    value: number,
+  /** Writes a sample with one value, by default a temperature. See `measureAll`. */
+  measure(value: number, { kind = "temperature", ...sample }: Measured = {}): void {
+    this.measureAll({ [kind]: value }, sample);
+  }
+
+  /** Writes a sample with one value of each kind, bypassing the checks and filters of a sensor. */
+  measureAll(
+    values: Partial<Record<Kind, number>>,
     {
       room = this.context.config.node.room,
-      kind = "temperature",
       sensor = "climate",
-    }: Measured = {},
+      everyMs = 10 * MINUTE_MS,
+      ...more
+    }: SampleOptions = {},
   ): void {
-    const sample = sampleOf({ value, room, ageMs: 0, everyMs: 10 * MINUTE_MS }, kind);
+    const readings = Object.entries(values).map(([kind, value]) => ({
+      kind,
+      value,
+      ageMs: 0,
+      ...more,
+    }));
+    const sample = sampleTable.encode({ room, everyMs, readings });
     this.host.process?.node.write(sampleTable.entryKey(sensor), sample, "batched");
   }
 
@@ -309,10 +320,17 @@ interface OfficeOptions
   readonly features?: readonly Feature[];
 }
 
-interface Measured {
+interface SampleOptions {
   readonly room?: string;
-  readonly kind?: Kind;
   readonly sensor?: string;
+  /** How often the sensor promises a new value. */
+  readonly everyMs?: Millis;
+  readonly ageMs?: Millis;
+  readonly simulated?: 1;
+}
+
+interface Measured extends SampleOptions {
+  readonly kind?: Kind;
 }
 
 /**
@@ -329,6 +347,8 @@ export class MemoryOffice {
   /** Discovered devices, and MQTT outputs with a `state_topic`, have their real drivers. */
   readonly broker = new StandInBroker();
   openBroker = (pi: MemoryPi) => this.broker.opener(pi);
+  /** The addresses that a Pi announces for its API. Replace it if a browser would try them. */
+  urlsOf = (pi: MemoryPi) => [`http://192.0.2.${this.pis.indexOf(pi) + 1}:8080`];
   readonly features: readonly Feature[];
   readonly folder = mkdtempSync(join(tmpdir(), "watercooler-office-"));
   /** The services to stop when the test ends. */
@@ -342,7 +362,10 @@ export class MemoryOffice {
   };
 
   /** The simulator's tests check the protocol. Use "checked" for hostile Pis and random faults. */
-  constructor(test: TestContext, { features = OFFICE_FEATURES, ...world }: OfficeOptions = {}) {
+  constructor(
+    test: { after(cleanUp: () => Promise<void>): void },
+    { features = OFFICE_FEATURES, ...world }: OfficeOptions = {},
+  ) {
     this.world = new World({ seed: 1, protocol: "unchecked", ...world });
     this.features = features;
     test.after(async () => {
