@@ -4,7 +4,7 @@ import type { ProblemAudience } from "#base/problems/order";
 import type { Link } from "./writers.ts";
 
 /** "use" includes "view". "push" only sends readings, and reads as little as "none". */
-export type Role = "administrator" | Link["role"] | "none";
+type Role = "administrator" | Link["role"] | "none";
 
 /**
  * The role that an operation needs. "root" is only for root on this Pi. "nothing" is open even in

@@ -5,29 +5,33 @@ import { fault } from "#base/problems/fault";
 import type { ProblemAudience } from "#base/problems/order";
 import { problemOf, THE_OFFICE } from "#base/problems/problem";
 import type { LiveChange } from "#dashboard/connection/live-messages";
-import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
-import { systemClock } from "../support/api-harness.ts";
+import { alertsFeature } from "#office/alerts/feature";
+import { nodesFeature } from "#office/nodes/feature";
+import { phoneChange } from "#office/people/changes";
+import { kitchenPi } from "../support/api-harness.ts";
+import { node } from "../support/example-views.ts";
+import type { MemoryPi } from "../support/memory-office.ts";
 
-const ALL = new Set(["rooms", "nodes", "network", "mesh"]);
+const ALL = new Set(["rooms", "nodes", "people"]);
+const PHONE = "3c:22:fb:00:00:01";
 
 const changesOf = (board: LiveBoard, version: number, audience: ProblemAudience) =>
   board.changesSince(version, audience) as unknown as LiveChange;
 
-function boardOf(office: FakeOffice): LiveBoard {
-  const board = new LiveBoard(office.context(systemClock, { write: () => {} }));
+function boardOf(pi: MemoryPi): LiveBoard {
+  const board = new LiveBoard(pi.context);
   board.refresh(ALL, 0);
   return board;
 }
 
-test("a reader receives only changes that are new to it", () => {
-  const office = new FakeOffice();
-  const hall = reading({ kind: "humidity", room: "hall", value: 40 });
-  office.readingList = [...office.readingList, hall];
-  const board = boardOf(office);
+test("a reader receives only changes that are new to it", async (context) => {
+  const pi = await kitchenPi(context);
+  pi.measure(40, { kind: "humidity", room: "hall", sensor: "hall" });
+  const board = boardOf(pi);
   const { version } = board;
   assert.equal(board.refresh(ALL, 100), false);
   assert.deepEqual(changesOf(board, version, "users"), { type: "change" });
-  office.readingList = [reading({ kind: "temperature", value: 22 }), hall];
+  pi.measure(22);
   assert.equal(board.refresh(ALL, 200), true);
   const change = changesOf(board, version, "users");
   assert.deepEqual(Object.keys(change), ["type", "rooms"]);
@@ -38,12 +42,12 @@ test("a reader receives only changes that are new to it", () => {
   assert.deepEqual(changesOf(board, board.version, "users"), { type: "change" });
 });
 
-test("a slow reader receives only the newest value", () => {
-  const office = new FakeOffice();
-  const board = boardOf(office);
+test("a slow reader receives only the newest value", async (context) => {
+  const pi = await kitchenPi(context);
+  const board = boardOf(pi);
   const { version } = board;
   for (let value = 0; value < 50; value++) {
-    office.readingList = [reading({ kind: "temperature", value })];
+    pi.measure(value);
     board.refresh(ALL, value);
   }
   const { rooms } = changesOf(board, version, "users");
@@ -51,31 +55,32 @@ test("a slow reader receives only the newest value", () => {
   assert.equal(rooms?.[0]?.readings.temperature?.value, 49);
 });
 
-test("a removal is sent until all readers have it, or the node returns", () => {
-  const office = new FakeOffice();
-  office.nodeList = [node(1, "kitchen-pi"), node(2, "hall-pi")];
-  const board = boardOf(office);
+test("a removal is sent until all readers have it, or the item returns", async (context) => {
+  const pi = await kitchenPi(context);
+  await pi.change([phoneChange(PHONE, "Ana")]);
+  const board = boardOf(pi);
   const { version } = board;
-  office.nodeList = [node(1, "kitchen-pi")];
+  await pi.change([phoneChange(PHONE)]);
   board.refresh(ALL, 1);
-  assert.deepEqual(changesOf(board, version, "users").gone, { nodes: [idOf(2)] });
-  office.nodeList = [node(1, "kitchen-pi"), node(2, "hall-pi")];
+  assert.deepEqual(changesOf(board, version, "users").gone, { people: ["Ana"] });
+  await pi.change([phoneChange(PHONE, "Ana")]);
   board.refresh(ALL, 2);
   assert.equal(changesOf(board, version, "users").gone, undefined);
-  assert.equal(changesOf(board, version, "users").nodes?.length, 1);
-  office.nodeList = [node(1, "kitchen-pi")];
+  assert.equal(changesOf(board, version, "users").people?.length, 1);
+  await pi.change([phoneChange(PHONE)]);
   board.refresh(ALL, 3);
   board.prune(board.version);
   assert.equal(changesOf(board, version, "users").gone, undefined);
 });
 
-test("growing ages are not sent; a new sign of life is, if ages are included", () => {
-  const office = new FakeOffice();
+test("growing ages are not sent; a new sign of life is, if ages are included", async (context) => {
+  const pi = await kitchenPi(context);
+  const list = context.mock.method(pi.use(nodesFeature), "list");
   const lostFor = (ageMs: number) => {
-    office.nodeList = [node(1, "kitchen-pi", { state: "lost", ageMs })];
+    list.mock.mockImplementation(() => [node(1, "kitchen-pi", { state: "lost", ageMs })]);
   };
   lostFor(1_000);
-  const board = boardOf(office);
+  const board = boardOf(pi);
   lostFor(6_000);
   assert.equal(board.refresh(ALL, 5_000, "ages"), false);
   lostFor(1_000);
@@ -83,29 +88,30 @@ test("growing ages are not sent; a new sign of life is, if ages are included", (
   assert.equal(board.refresh(ALL, 6_000, "ages"), true);
 });
 
-test("a living node is sent only when it changes, though it says something all the time", () => {
-  const office = new FakeOffice();
-  office.nodeList = [node(1, "kitchen-pi", { ageMs: 6_000 })];
-  const board = boardOf(office);
-  office.nodeList = [node(1, "kitchen-pi", { ageMs: 0 })];
+test("a living node is sent only when it changes, though it says something all the time", async (context) => {
+  const pi = await kitchenPi(context);
+  const list = context.mock.method(pi.use(nodesFeature), "list");
+  list.mock.mockImplementation(() => [node(1, "kitchen-pi", { ageMs: 6_000 })]);
+  const board = boardOf(pi);
+  list.mock.mockImplementation(() => [node(1, "kitchen-pi", { ageMs: 0 })]);
   assert.equal(board.refresh(ALL, 6_000, "ages"), false);
-  office.nodeList = [node(1, "kitchen-pi", { ageMs: 0, state: "lost" })];
+  list.mock.mockImplementation(() => [node(1, "kitchen-pi", { ageMs: 0, state: "lost" })]);
   assert.equal(board.refresh(ALL, 6_000), true);
 });
 
-test("only administrators receive a chore, and hear of its end", () => {
-  const office = new FakeOffice();
-  const board = boardOf(office);
+test("only administrators receive a chore, and hear of its end", async (context) => {
+  const pi = await kitchenPi(context);
+  const board = boardOf(pi);
   const { version } = board;
   const chore = problemOf(fault("recovery-key-unsaved"), { subject: THE_OFFICE, room: "" });
-  office.problemList = [chore];
+  const list = context.mock.method(pi.use(alertsFeature), "list", () => [chore]);
   board.refresh(ALL, 1);
   assert.deepEqual(changesOf(board, version, "administrators").alerts, [chore]);
   assert.deepEqual(board.snapshot("administrators").alerts, [chore]);
   assert.deepEqual(changesOf(board, version, "users"), { type: "change" });
   assert.deepEqual(board.snapshot("users").alerts, []);
 
-  office.problemList = [];
+  list.mock.restore();
   board.refresh(ALL, 2);
   assert.deepEqual(changesOf(board, version, "administrators").gone, { alerts: [chore.id] });
   assert.deepEqual(changesOf(board, version, "users"), { type: "change" });

@@ -2,16 +2,29 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import test from "node:test";
 import { COALESCE_MS, LIVE_SOCKETS_MAX } from "#api/live/live";
-import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
-import { ask, LiveReader, serveFake, systemClock } from "../support/api-harness.ts";
+import { nodesFeature } from "#office/nodes/feature";
+import { overviewFeature } from "#office/overview/feature";
+import { endingChange } from "#trust/members/changes";
+import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
+import { ask, LiveReader, serve, systemClock } from "../support/api-harness.ts";
+import { reading } from "../support/example-views.ts";
+import type { MemoryPi } from "../support/memory-office.ts";
 import { until } from "../support/until.ts";
 
+const digestOf = (pi: MemoryPi) => pi.use(nodesFeature).status.view().digest;
+
+/** A room whose key is far longer than a real Pi accepts, to make large messages. */
+function oversizedRoom(room: string, value: number) {
+  const readings = [reading({ kind: "count", room, value })];
+  const facts = { advice: [], calendar: undefined, followedTargets: [] };
+  return { room, readings, targets: [], motion: undefined, count: undefined, ...facts };
+}
+
 test("a reader receives a snapshot, then only changes", async (context) => {
-  const office = new FakeOffice();
-  office.nodeList = [node(1, "kitchen-pi"), node(2, "hall-pi")];
-  const hall = reading({ kind: "humidity", room: "hall", value: 40 });
-  office.readingList = [reading({ kind: "temperature" }), hall];
-  const { port } = await serveFake(context, { office });
+  const { port, pi } = await serve(context);
+  const hall = await pi.office.add("hall-pi", "hall");
+  hall.measure(40, { kind: "humidity" });
+  await pi.office.run(15_000);
   const reader = new LiveReader(port);
   const snapshot = await reader.message(0);
   const topics = [
@@ -20,55 +33,48 @@ test("a reader receives a snapshot, then only changes", async (context) => {
     "network",
     "subnets",
     "people",
-    "rooms",
+    "bookings",
+    "thermostats",
     "node",
-    "alerts",
     "outputs",
+    "rooms",
+    "alerts",
   ];
-  assert.deepEqual(Object.keys(snapshot), ["type", ...topics, "bookings"]);
+  assert.deepEqual(Object.keys(snapshot), ["type", ...topics]);
   assert.equal(snapshot.type, "snapshot");
   for (const topic of ["rooms", "nodes", "network"]) {
     assert.deepEqual(snapshot[topic], (await ask(port, `/v1/${topic}`)).json());
   }
-  office.readingList = [reading({ kind: "temperature", value: 23 }), hall];
-  office.changed("rooms");
+  pi.measure(23);
   const change = await reader.message(1);
   assert.deepEqual(Object.keys(change), ["type", "rooms"]);
   assert.match(JSON.stringify(change), /"room":"kitchen".*"value":23/);
   assert.doesNotMatch(JSON.stringify(change), /"room":"hall"/);
-  office.nodeList = [node(1, "kitchen-pi")];
-  office.digest = "11".repeat(32);
-  office.changed("nodes", "mesh");
+  await pi.change([endingChange("removed-pi", hall.host.id, SIM_RECOVERY_KEY.id)]);
   const { type, gone, mesh } = await reader.message(2);
-  assert.deepEqual([type, gone], ["change", { nodes: [idOf(2)] }]);
-  assert.match(JSON.stringify(mesh), /"digest":"1111/);
+  assert.deepEqual([type, Object(gone).nodes], ["change", [hall.host.id]]);
+  assert.equal(Object(mesh).digest, digestOf(pi));
   reader.socket.close();
 });
 
 test("a change without effect is not sent; many changes at once are sent as one", async (context) => {
-  const { port, office } = await serveFake(context);
+  const { port, pi, refresh } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
-  office.changed("rooms", "nodes", "network", "mesh");
-  for (let value = 0; value < 100; value++) {
-    office.readingList = [reading({ kind: "temperature", value })];
-    office.changed("rooms");
-  }
+  refresh("rooms", "nodes", "network", "mesh");
+  for (let value = 0; value < 100; value++) pi.measure(value, { kind: "count" });
   await until("the newest", () => JSON.stringify(reader.messages.at(-1)).includes('"value":99'));
   assert.ok(reader.messages.length <= 3, `${reader.messages.length} messages`);
   reader.socket.close();
 });
 
 test("changes are sent at a limited rate", async (context) => {
-  const { port, office } = await serveFake(context);
+  const { port, pi } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
   const startMs = performance.now();
   let value = 0;
-  const timer = setInterval(() => {
-    office.readingList = [reading({ kind: "count", value: value++ })];
-    office.changed("rooms");
-  }, 2);
+  const timer = setInterval(() => pi.measure(value++, { kind: "count" }), 2);
   await until("six changes", () => reader.messages.length > 6);
   clearInterval(timer);
   // Six changes take at least five intervals. Timers may fire early, by half an interval.
@@ -77,41 +83,41 @@ test("changes are sent at a limited rate", async (context) => {
 });
 
 test("in a large office, slow values are collected for longer, and motion is not", async (context) => {
-  const { port, office } = await serveFake(context);
-  const rooms = Array.from({ length: 200 }, (_, at) => reading({ kind: "co2", room: `r${at}` }));
-  office.readingList = rooms;
+  const { port, pi } = await serve(context);
+  for (let at = 0; at < 200; at++)
+    pi.measure(500, { kind: "co2", room: `r${at}`, sensor: `s${at}` });
   const reader = new LiveReader(port);
   await reader.message(0);
   const delayMs = async (value: number, report: () => void) => {
     const startMs = performance.now();
-    office.readingList = [...rooms, reading({ kind: "co2", value })];
-    office.measured();
+    pi.measure(value, { kind: "co2" });
     report();
     await until("the value", () => JSON.stringify(reader.messages.at(-1)).includes(`:${value},`));
     return performance.now() - startMs;
   };
   await delayMs(701, () => {});
   const routineMs = await delayMs(702, () => {});
-  const urgentMs = await delayMs(703, () => office.changed("rooms"));
+  const urgentMs = await delayMs(703, () => pi.measure(1, { kind: "motion", sensor: "motion" }));
   assert.ok(routineMs > urgentMs + COALESCE_MS, `${routineMs} and ${urgentMs} ms`);
   reader.socket.close();
 });
 
 test("a slow machine has time for other work while a page is open", async (context) => {
-  const { port, office } = await serveFake(context);
+  const { port, pi, refresh } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
   const restsMs: number[] = [];
-  const rooms = office.rooms.bind(office);
+  const { rooms } = pi.use(overviewFeature);
+  const list = rooms.list.bind(rooms);
   let endedMs = performance.now();
-  office.rooms = () => {
+  context.mock.method(rooms, "list", () => {
     const startedMs = performance.now();
     while (performance.now() - startedMs < COALESCE_MS);
     restsMs.push(startedMs - endedMs);
     endedMs = performance.now();
-    return rooms();
-  };
-  const timer = setInterval(() => office.changed("rooms"), 2);
+    return list();
+  });
+  const timer = setInterval(() => refresh("rooms"), 2);
   await until("three updates", () => restsMs.length >= 3);
   clearInterval(timer);
   for (const ms of restsMs.slice(1)) assert.ok(ms > 2 * COALESCE_MS, `only ${ms} ms`);
@@ -127,7 +133,7 @@ function contains({ messages }: LiveReader, text: string): boolean {
 }
 
 test("a slow reader skips changes, and receives the newest state", async (context) => {
-  const { port, office } = await serveFake(context);
+  const { port, pi, refresh } = await serve(context);
   const slow = new LiveReader(port);
   const quick = new LiveReader(port);
   await Promise.all([slow.message(0), quick.message(0)]);
@@ -136,11 +142,13 @@ test("a slow reader skips changes, and receives the newest state", async (contex
   const rooms = 100;
   const long = "x".repeat(10_000);
   const changes = 10;
+  const list = context.mock.method(pi.use(overviewFeature).rooms, "list");
   for (let value = 1; value <= changes; value++) {
-    office.readingList = Array.from({ length: rooms }, (_, at) =>
-      reading({ kind: "count", room: `room-${at}-${long}`, value }),
+    const views = Array.from({ length: rooms }, (_, at) =>
+      oversizedRoom(`room-${at}-${long}`, value),
     );
-    office.changed("rooms");
+    list.mock.mockImplementation(() => views);
+    refresh("rooms");
     const expected = `"value":${value},`;
     await until(`change ${value}`, () => contains(quick, expected));
   }
@@ -155,7 +163,7 @@ test("a slow reader skips changes, and receives the newest state", async (contex
 });
 
 test("the number of readers is limited; one that leaves makes room for another", async (context) => {
-  const { port } = await serveFake(context);
+  const { port } = await serve(context);
   const readers = Array.from({ length: LIVE_SOCKETS_MAX }, () => new LiveReader(port));
   await Promise.all(readers.map((reader) => reader.message(0)));
   const extra = new LiveReader(port);
@@ -170,7 +178,7 @@ test("the number of readers is limited; one that leaves makes room for another",
 });
 
 test("a ping is answered, and a reader that sends too much is disconnected", async (context) => {
-  const { port } = await serveFake(context);
+  const { port } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
   const pong = once(reader.socket, "pong");
@@ -186,7 +194,7 @@ test("a reader that does not read is disconnected after ten seconds", async (con
   context.mock.timers.enable({ apis: ["setInterval"] });
   let aheadMs = 0;
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
-  const { port } = await serveFake(context, { clock });
+  const { port } = await serve(context, { clock });
   const stuck = new LiveReader(port);
   const healthy = new LiveReader(port);
   await Promise.all([stuck.message(0), healthy.message(0)]);
@@ -210,17 +218,17 @@ test("a reader that needs ten seconds for a long message stays connected", async
   context.mock.timers.enable({ apis: ["setInterval"] });
   let aheadMs = 0;
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
-  const { port, office } = await serveFake(context, { clock });
+  const { port, pi, refresh } = await serve(context, { clock });
   const slow = new LiveReader(port);
   const quick = new LiveReader(port);
   await Promise.all([slow.message(0), quick.message(0)]);
   slow.socket.pause();
-  const before = office.readingList;
   // More than the kernel stores for a reader.
-  office.readingList = [reading({ kind: "count", room: "x".repeat(16 * 1024 * 1024) })];
-  office.changed("rooms");
+  const huge = oversizedRoom("x".repeat(16 * 1024 * 1024), 1);
+  const list = context.mock.method(pi.use(overviewFeature).rooms, "list", () => [huge]);
+  refresh("rooms");
   await quick.message(1);
-  office.readingList = before;
+  list.mock.restore();
   const check = () => {
     context.mock.timers.tick(5_000);
     aheadMs += 5_000;
@@ -243,13 +251,12 @@ test("a reader that needs ten seconds for a long message stays connected", async
 test("slow values of a room that a reader does not show wait, but are not lost", async (context) => {
   let aheadMs = 0;
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
-  const { port, office } = await serveFake(context, { clock });
+  const { port, pi, refresh } = await serve(context, { clock });
   const measure = (value: number, moving = "") => {
-    office.readingList = ["lab", "hall", "attic", "kitchen"].flatMap((room) => [
-      reading({ kind: "co2", room, value }),
-      reading({ kind: "motion", room, value: room === moving }),
-    ]);
-    office.changed("rooms");
+    for (const room of ["lab", "hall", "attic", "kitchen"]) {
+      pi.measure(value, { kind: "co2", room, sensor: `${room}-air` });
+      pi.measure(Number(room === moving), { kind: "motion", room, sensor: `${room}-motion` });
+    }
   };
   const roomsIn = async (from: LiveReader, at: number) =>
     ((await from.message(at)).rooms as { room: string }[]).map(({ room }) => room).sort();
@@ -267,26 +274,26 @@ test("slow values of a room that a reader does not show wait, but are not lost",
   page.socket.send(JSON.stringify({ type: "show", rooms: ["lab", "attic"] }));
   assert.deepEqual(await roomsIn(page, 2), ["attic"]);
   aheadMs += 60_000;
-  office.changed("rooms");
+  refresh("rooms");
   assert.deepEqual(await roomsIn(page, 3), ["kitchen"]);
   for (const { socket } of [page, script]) socket.close();
 });
 
 test("a change of the mesh waits until a reader shows more than rooms", async (context) => {
-  const { port, office } = await serveFake(context);
+  const { port, pi, refresh } = await serve(context);
   const page = new LiveReader(port);
   await page.message(0);
-  office.digest = "11".repeat(32);
-  office.changed("mesh");
+  // Every entry changes the digest of the mesh.
+  pi.measure(22);
+  refresh("mesh");
   await page.message(1);
   page.socket.send(JSON.stringify({ type: "show", rooms: ["lab"] }));
   page.socket.ping();
   await once(page.socket, "pong");
-  office.digest = "22".repeat(32);
-  office.readingList = [reading({ kind: "co2", room: "lab", value: 777 })];
-  office.changed("mesh", "rooms");
+  pi.measure(777, { kind: "co2", room: "lab", sensor: "lab" });
+  refresh("mesh");
   assert.equal((await page.message(2)).mesh, undefined);
   page.socket.send(JSON.stringify({ type: "show" }));
-  assert.match(JSON.stringify((await page.message(3)).mesh), /"digest":"2222/);
+  assert.equal(Object((await page.message(3)).mesh).digest, digestOf(pi));
   page.socket.close();
 });

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { serveFake } from "../support/api-harness.ts";
 import { card, launch, openView, PHONE, skip, waitForText } from "./chromium.ts";
-import { wavyChart } from "./fake-history.ts";
 import { fakeReport, serveReports } from "./fake-report.ts";
-import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
+import { serveKitchen, serveSixRooms } from "./served-office.ts";
+import { openPage } from "./six-rooms.ts";
 
 /** More than the page has, to end the loop. */
 const FOCUS_STOPS_MAX = 60;
@@ -17,8 +16,7 @@ before(async () => {
 after(() => browser?.close());
 
 test("a phone shows a room's chart on the first screen", { skip }, async (context) => {
-  const office = Object.assign(sixRoomOffice(), { history: { chart: wavyChart } });
-  const { port } = await serveFake(context, { office, staticDir });
+  const { port } = await serveSixRooms(context);
   const { page } = await openPage(browser, context, port, { viewport: PHONE });
   await card(page, "Kitchen").getByRole("link", { name: "Kitchen" }).click();
   await page.locator(".chart canvas").waitFor();
@@ -30,7 +28,7 @@ test("a phone shows a room's chart on the first screen", { skip }, async (contex
 test("the report sorts, prints in light colours, and says when it is empty", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port } = await serveKitchen(context);
   const { page, problems } = await openPage(browser, context, port, { colorScheme: "dark" });
   const report = fakeReport(6);
   await serveReports(page, [report, { ...report, office: { ...report.office, data: 0 } }]);
@@ -56,7 +54,7 @@ test("the report sorts, prints in light colours, and says when it is empty", {
 });
 
 test("the report of a new office opens on this week", { skip }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port, { colorScheme: "dark" });
   const report = fakeReport(6);
   await serveReports(page, [{ ...report, office: { ...report.office, data: 0 } }, report]);
@@ -69,7 +67,7 @@ test("the report of a new office opens on this week", { skip }, async (context) 
 test("the keyboard reaches all controls, and the first one skips to the content", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port } = await serveSixRooms(context);
   const { page } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
   await page.keyboard.press("Tab");

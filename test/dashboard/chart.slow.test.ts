@@ -1,38 +1,29 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { HistoryQuery } from "#office/history/charts";
-import type { TargetView } from "#office/rooms/views";
-import { serveFake } from "../support/api-harness.ts";
+import { historyFeature } from "#office/history/feature";
+import { targetChange } from "#office/rooms/changes";
+import { TARGET_RULE } from "../support/office-changes.ts";
 import { launch, skip } from "./chromium.ts";
 import { wavyRooms } from "./fake-history.ts";
-import { sixRoomOffice, staticDir } from "./six-rooms.ts";
-
-const TARGET: TargetView = {
-  room: "kitchen",
-  kind: "temperature",
-  unit: "degC",
-  value: 24,
-  by: "kitchen-pi",
-  who: "Ana",
-  visitor: false,
-  usual: false,
-  undo: null,
-  at: new Date().toISOString(),
-  concurrent: [],
-};
+import { serveKitchen } from "./served-office.ts";
 
 test("a chart shows a gap, no target, earlier days and all rooms", { skip }, async (context) => {
-  const office = sixRoomOffice();
-  const rooms = office.rooms().map((room) => ({ ...room, targets: [TARGET] }));
+  const { port, pi } = await serveKitchen(context);
+  pi.measure(18, { room: "attic", sensor: "attic" });
+  await pi.change([TARGET_RULE, targetChange("kitchen", "temperature", 24, null)]);
+
   const chart = async (query: HistoryQuery) => {
     const steps = [0, 1, 2, 3, 4, 5, 20, 21, 22, 23, 24, 25];
     const point = { mean: 21, min: 20, max: 22 };
     const points = steps.map((step) => ({ ...point, atMs: query.fromMs + step * query.stepMs }));
     return { ...query, points };
   };
-  const history = { chart, roomsWith: () => ["attic", "kitchen"], drawRooms: wavyRooms };
-  Object.assign(office, { history, rooms: () => rooms });
-  const { port } = await serveFake(context, { office, staticDir });
+  const history = pi.use(historyFeature);
+  context.mock.method(history, "chart", chart);
+  context.mock.method(history, "roomsWith", () => ["attic", "kitchen"]);
+  context.mock.method(history, "drawRooms", wavyRooms);
+
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage();

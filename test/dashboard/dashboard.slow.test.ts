@@ -5,14 +5,21 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import type { NodeView } from "#office/nodes/nodes";
+import { controlFeature } from "#office/control/feature";
+import { nodesFeature } from "#office/nodes/feature";
+import { overviewFeature } from "#office/overview/feature";
 import type { OccupancyView } from "#office/rooms/views";
-import { FakeOffice, reading } from "../support/api-fake-office.ts";
-import { LiveReader, serveFake } from "../support/api-harness.ts";
+import { ruleChange } from "#office/settings/changes";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { endingChange } from "#trust/members/changes";
+import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
+import { LiveReader, serve, trustEverybody } from "../support/api-harness.ts";
+import { node } from "../support/example-views.ts";
 import { card, launch, openView, screenshot, skip, waitForText } from "./chromium.ts";
 import { fakeReport, serveReports } from "./fake-report.ts";
 import { serveOffice } from "./layout/offices.ts";
-import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
+import { serveDashboard, serveKitchen, serveSixRooms, startOffice } from "./served-office.ts";
+import { openPage, staticDir } from "./six-rooms.ts";
 
 /** Without the views that are loaded on demand. */
 const FIRST_LOAD_BYTES_MAX = 120_000;
@@ -26,7 +33,12 @@ after(() => browser?.close());
 test("the page shows rooms, nodes and links, and loads nothing from other hosts", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port, pi, workshop } = await serveSixRooms(context);
+  // Old values only become a problem after a while. The library's do, and the workshop's don't yet.
+  await pi.office.run(60_000);
+  workshop.measure(52, { kind: "humidity", sensor: "humidity", everyMs: 10_000, ageMs: 900_000 });
+  await pi.office.run(2_000);
+
   const { page, problems } = await openPage(browser, context, port);
   await page.getByText("6 of 6 Pis online").waitFor();
   await waitForText(card(page, "Kitchen"), /21\.5 °C.*CO₂ 640 ppm.*Humidity 44 %/);
@@ -52,8 +64,14 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   assert.equal(await page.getByText("Sync check").isVisible(), false);
   await page.getByText("Details").click();
   await page.getByText("Sync check").waitFor();
-  await page.getByText("6 Pis, 9 connections").waitFor();
-  assert.equal(await page.locator(".mesh-links path").count(), 9);
+  // Both ends report a connection.
+  const connections =
+    pi
+      .use(nodesFeature)
+      .list()
+      .flatMap(({ links }) => links).length / 2;
+  await page.getByText(`6 Pis, ${connections} connections`).waitFor();
+  assert.equal(await page.locator(".mesh-links path").count(), connections);
   await screenshot(page, "mesh");
   assert.deepEqual(problems, []);
 });
@@ -61,7 +79,7 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
 test("the page stays English if its language can't be loaded, and offers a reload", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port } = await serveSixRooms(context);
   const { page } = await openPage(browser, context, port, { locale: "pt-PT" });
   await page.getByText("6 de 6 Pis online").waitFor();
 
@@ -86,27 +104,20 @@ test("the files that the first value needs are smaller than 120 kB when compress
 });
 
 test("the page updates values and the state of nodes", { skip }, async (context) => {
-  const office = sixRoomOffice();
-  const { port } = await serveFake(context, { office, staticDir });
+  const { port, pi, hall } = await serveSixRooms(context);
   const { page, problems } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
-  office.readingList = office.readingList.map((one) =>
-    one.room === "kitchen" && one.kind === "temperature" ? { ...one, value: 25.04 } : one,
-  );
-  office.changed("rooms");
+  pi.measure(25.04);
   await waitForText(card(page, "Kitchen"), /25\.0 °C/);
   await openView(page, "Pis");
-  const silent = (view: NodeView): NodeView =>
-    view.name === "hall-pi" ? { ...view, state: "lost", ageMs: 42_000, links: [] } : view;
-  office.nodeList = office.nodeList.map(silent);
-  office.changed("nodes");
+  hall.kill("powerCut");
+  await pi.office.run(20_000);
   await page.getByText("5 of 6 Pis online").waitFor();
   await waitForText(card(page, "hall-pi"), /✕ Lost contact/);
   await page.locator("[aria-live=polite]", { hasText: "Lost contact with hall-pi" }).waitFor();
   await page.getByText(/connections, 1 offline$/).waitFor();
   await screenshot(page, "silent");
-  office.nodeList = office.nodeList.filter(({ name }) => name !== "hall-pi");
-  office.changed("nodes");
+  await pi.change([endingChange("removed-pi", hall.host.id, SIM_RECOVERY_KEY.id)]);
   await page.getByText("5 of 5 Pis online").waitFor();
   assert.deepEqual(problems, []);
 });
@@ -114,12 +125,19 @@ test("the page updates values and the state of nodes", { skip }, async (context)
 test("a fan is explained with the current value, not the one that switched it on", {
   skip,
 }, async (context) => {
-  const office = sixRoomOffice();
-  const reason = { type: "beyond", kind: "co2", value: 905, limit: 900 } as const;
-  office.outputList = office.outputList.map((one) =>
-    one.output === "fan" ? { ...one, reason } : one,
-  );
-  const { port } = await serveFake(context, { office, staticDir });
+  const [pi] = await startOffice(context, ["boardroom"]);
+  await pi.addDevices({
+    outputs: [{ name: "fan", kind: "ventilation", platform: "simulated_switch" }],
+  });
+  await pi.change([ruleChange("fan", READY_RULES.fan)]);
+  pi.measure(905, { kind: "co2" });
+  await pi.office.run(60_000);
+  pi.measure(1_340, { kind: "co2" });
+  await pi.office.run(2_000);
+  const [fan] = pi.use(controlFeature).outputs.all();
+  assert.deepEqual([fan?.state, Object(fan?.reason).value], ["on", 905]);
+
+  const { port } = await serveDashboard(context, pi);
   const { page } = await openPage(browser, context, port);
   await card(page, "Boardroom")
     .getByTitle(/1,?340/)
@@ -131,7 +149,7 @@ test("a fan is explained with the current value, not the one that switched it on
 test("a browser that loses its first requests can register a phone a moment later", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port } = await serveKitchen(context);
   const { page, problems } = await openPage(browser, context, port);
   await openView(page, "People");
   // Browsers cancel requests when they change their network.
@@ -147,11 +165,10 @@ test("a browser that loses its first requests can register a phone a moment late
 test("the page answers questions and shows advice for a room", {
   skip,
 }, async (context) => {
-  const office = sixRoomOffice();
+  const { port, stop, pi } = await serveSixRooms(context);
   const advice = ["Open a window.", "If it rains, open the door to the corridor instead."];
-  const plain = office.rooms.bind(office);
-  office.rooms = () => plain().map((one) => (one.room === "kitchen" ? { ...one, advice } : one));
-  const { port, stop } = await serveFake(context, { office, staticDir });
+  const rule = { kind: "temperature", room: "kitchen", above: 20 };
+  await pi.change(advice.map((say, at) => ruleChange(`window-${at}`, { ...rule, say })));
   const { page, problems } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /Open a window\. If it rains/);
   const [outer, inner] = await Promise.all(
@@ -192,15 +209,16 @@ test("the page answers questions and shows advice for a room", {
 test("a room's card shows its occupancy and keeps its height", {
   skip,
 }, async (context) => {
-  const office = sixRoomOffice();
-  const plain = office.rooms.bind(office);
+  const { port, pi, refresh } = await serveSixRooms(context);
+  const { rooms } = pi.use(overviewFeature);
+  const plain = rooms.list.bind(rooms);
   let occupancy: OccupancyView = { count: 3, state: "taken", likelihood: 0.97, sources: [] };
-  office.rooms = () =>
+  context.mock.method(rooms, "list", () =>
     plain().map((one) => {
       if (one.room !== "kitchen" && one.room !== "boardroom") return one;
       return { ...one, count: occupancy.count, occupancy, bookable: one.room !== "kitchen" };
-    });
-  const { port } = await serveFake(context, { office, staticDir });
+    }),
+  );
   const { page } = await openPage(browser, context, port);
   const boardroom = card(page, "Boardroom");
   await waitForText(boardroom, /Presence 3 people/);
@@ -214,14 +232,14 @@ test("a room's card shows its occupancy and keeps its height", {
   ];
   for (const [state, text] of states) {
     occupancy = { count: undefined, sources: [], ...state };
-    office.changed("rooms");
+    refresh("rooms");
     await waitForText(boardroom, text);
     assert.doesNotMatch((await card(page, "Kitchen").textContent()) ?? "", /free|taken/i);
     assert.equal((await boardroom.boundingBox())?.height, height, String(text));
   }
   await boardroom.getByRole("link", { name: "Boardroom" }).click();
   occupancy = { count: 1, state: "taken", likelihood: 0.876, sources: [] };
-  office.changed("rooms");
+  refresh("rooms");
   await waitForText(page.locator("main"), /1 person.*88 % likely to be occupied/);
   await page.locator(".settings-menu summary").click();
   await page.getByText("Português").click();
@@ -231,8 +249,8 @@ test("a room's card shows its occupancy and keeps its height", {
 test("the page shows that no node answers, and continues when its own node is back", {
   skip,
 }, async (context) => {
-  const office = sixRoomOffice();
-  const first = await serveFake(context, { office, staticDir });
+  const first = await serveSixRooms(context);
+  const { pi, hall } = first;
   const { page, problems } = await openPage(browser, context, first.port);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
   await first.stop();
@@ -242,8 +260,9 @@ test("the page shows that no node answers, and continues when its own node is ba
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
   await screenshot(page, "lost");
   const listen = `127.0.0.1:${first.port}`;
-  office.readingList = [reading({ kind: "temperature", value: 18.2 })];
-  await serveFake(context, { office, staticDir, listen });
+  pi.measure(18.2);
+  await pi.change([endingChange("removed-pi", hall.host.id, SIM_RECOVERY_KEY.id)]);
+  await serveDashboard(context, pi, { listen });
   await waitForText(card(page, "Kitchen"), /18\.2 °C/);
   await page.getByText("No Pi answers.").waitFor({ state: "detached" });
   assert.equal(await card(page, "Hall").count(), 0);
@@ -251,9 +270,8 @@ test("the page shows that no node answers, and continues when its own node is ba
 });
 
 test("an office without readings shows what to do", { skip }, async (context) => {
-  const office = new FakeOffice();
-  office.readingList = [];
-  const { port } = await serveFake(context, { office, staticDir });
+  const [pi] = await startOffice(context);
+  const { port } = await serveDashboard(context, pi);
   const { page } = await openPage(browser, context, port);
   await page.getByText(/No readings yet. Connect a sensor to a Pi/).waitFor();
   await page.getByText("No registered person is in").waitFor();
@@ -265,14 +283,15 @@ test("an office without readings shows what to do", { skip }, async (context) =>
 test("HTML and scripts in the names of nodes and rooms are shown as text", {
   skip,
 }, async (context) => {
-  const office = sixRoomOffice();
+  const { port, stop, pi } = await serveKitchen(context);
   const evil = `<img src=x onerror="document.title='owned'">`;
   const api = ["javascript:document.title='owned'"];
-  office.nodeList = office.nodeList.map((one, at) =>
-    at === 1 ? { ...one, name: evil, api } : one,
-  );
-  office.readingList = [reading({ kind: "temperature", room: evil })];
-  const { port, stop } = await serveFake(context, { office, staticDir });
+  // An honest Pi refuses such names, so only a lying one can list them.
+  const nodes = [...pi.use(nodesFeature).list(), node(2, "hall-pi", { name: evil, api })];
+  context.mock.method(pi.use(nodesFeature), "list", () => nodes);
+  const { rooms } = pi.use(overviewFeature);
+  const evilRooms = rooms.list().map((one) => ({ ...one, room: evil }));
+  context.mock.method(rooms, "list", () => evilRooms);
   const { page, problems } = await openPage(browser, context, port);
   await page.getByRole("heading", { name: evil }).waitFor();
   await openView(page, "Pis");
@@ -287,11 +306,13 @@ test("HTML and scripts in the names of nodes and rooms are shown as text", {
 test("a hostile page can't read, write, watch or frame the node", {
   skip,
 }, async (context) => {
-  const { port, office } = await serveFake(context, { staticDir });
-  const node = `http://127.0.0.1:${port}`;
+  const { port, pi, pushed } = await serve(context, { staticDir });
+  // Only the origin of a request may be the reason to refuse it.
+  trustEverybody(pi);
+  const origin = `http://127.0.0.1:${port}`;
   const hostile = createHttpServer((_, response) => {
     response.writeHead(200, { "content-type": "text/html" });
-    response.end(`<!doctype html><title>Cats</title><iframe src="${node}/"></iframe>`);
+    response.end(`<!doctype html><title>Cats</title><iframe src="${origin}/"></iframe>`);
   }).listen(0, "127.0.0.1");
   context.after(() => hostile.close());
   await new Promise((resolve) => hostile.once("listening", resolve));
@@ -304,10 +325,10 @@ test("a hostile page can't read, write, watch or frame the node", {
     const body = JSON.stringify({ sensor: "desk", kind: "temperature", value: 99 });
     const attempt = async (act) => { try { return await act(); } catch { return "refused"; } };
     return {
-      read: await attempt(async () => (await fetch("${node}/v1/rooms")).text()),
-      write: await attempt(() => fetch("${node}/v1/readings",
+      read: await attempt(async () => (await fetch("${origin}/v1/rooms")).text()),
+      write: await attempt(() => fetch("${origin}/v1/readings",
         { method: "POST", mode: "no-cors", body }).then(() => "sent")),
-      json: await attempt(() => fetch("${node}/v1/readings", { method: "POST", body,
+      json: await attempt(() => fetch("${origin}/v1/readings", { method: "POST", body,
         headers: { "content-type": "application/json" } }).then(() => "sent")),
       watch: await new Promise((resolve) => {
         const socket = new WebSocket("ws://127.0.0.1:${port}/v1/live");
@@ -318,8 +339,8 @@ test("a hostile page can't read, write, watch or frame the node", {
   })()`;
   const got = (await page.evaluate(attack)) as Record<string, string>;
   assert.deepEqual([got.read, got.json, got.watch], ["refused", "refused", "refused"]);
-  assert.equal(office.pushed.length, 0);
-  const framed = page.frames().find((frame) => frame.url().startsWith(node));
+  assert.equal(pushed().length, 0);
+  const framed = page.frames().find((frame) => frame.url().startsWith(origin));
   assert.equal((await framed?.locator("#page").count()) ?? 0, 0);
   // The node still accepts other clients.
   const reader = new LiveReader(port);
@@ -344,7 +365,7 @@ test("a dial shows the room's reading, also while its thermostat lags", {
 });
 
 test("the report warns of no time that rounds to zero", { skip }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port);
   const report = fakeReport(1);
   const office = { ...report.office, heating_empty_h: 0.04, cooling_empty_h: 0.06 };

@@ -16,7 +16,7 @@ after(() => browser?.close());
 test("the dashboard's memory grows by at most 10 MB in an hour of changes", {
   skip,
 }, async (t) => {
-  const { office, url } = await serveLarge(t);
+  const { changeRooms, url } = await serveLarge(t);
   const { page, tools, close } = await tab(browser);
   await page.goto(url);
   await waitForText(card(page, "Room 0"), /°C/);
@@ -26,8 +26,7 @@ test("the dashboard's memory grows by at most 10 MB in an hour of changes", {
   };
   const update = async (from: number, to: number) => {
     for (let turn = from; turn < to; turn++) {
-      office.set(turn);
-      office.changed("rooms");
+      changeRooms(turn);
       // The node sends changes every 100 ms, so each change becomes one message.
       await new Promise((done) => setTimeout(done, 105));
     }

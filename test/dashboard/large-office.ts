@@ -1,86 +1,61 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import type { Browser, CDPSession, Page } from "playwright-core";
-import { type Kind, unitOf } from "#base/readings/kind";
-import type { HistoryQuery } from "#office/history/charts";
-import type { FullRoomView, ReadingView } from "#office/rooms/views";
-import { FakeOffice, idOf, node, WALL_MS } from "../support/api-fake-office.ts";
-import { serveFake } from "../support/api-harness.ts";
-import { inRepository } from "../support/repository.ts";
+import { nodesFeature } from "#office/nodes/feature";
+import type { NodeView } from "#office/nodes/nodes";
+import { roomChange } from "#office/rooms/changes";
+import { node } from "../support/example-views.ts";
+import type { MemoryPi } from "../support/memory-office.ts";
 import { WALL } from "./chromium.ts";
+import { serveDashboard, startOffice } from "./served-office.ts";
 
 const ROOMS = 200;
 const ROOMS_PER_FLOOR = 50;
-const KINDS: readonly Kind[] = ["temperature", "humidity", "co2", "sound", "light"];
+const KINDS = ["temperature", "humidity", "co2", "sound", "light"];
 const WAIT_MS_MAX = 120_000;
 /** How much slower a cheap phone or a Pi's own browser is. */
 export const SLOWDOWN = 4;
 
-const nameOf = (at: number) => `node-${at}-pi`;
+/** Puts the rooms on floors of 50 each, in their order. */
+export async function assignFloors(pi: MemoryPi, rooms: readonly string[]): Promise<void> {
+  for (let from = 0; from < rooms.length; from += ROOMS_PER_FLOOR) {
+    const floor = String(1 + from / ROOMS_PER_FLOOR);
+    const onFloor = rooms.slice(from, from + ROOMS_PER_FLOOR);
+    await pi.change(onFloor.map((room) => roomChange({ room }, { floor })));
+  }
+}
 
-/** A fake office: rooms with five sensors each, and a day of history. */
-export class LargeOffice extends FakeOffice {
-  /** Kept until the readings change, as a real node does. */
-  private roomList: readonly FullRoomView[] | undefined;
+/** A view of a Pi for each room. The first is the Pi that serves the dashboard. */
+export function nodesIn(pi: MemoryPi, rooms: readonly string[]): readonly NodeView[] {
+  return rooms.map((room, at) =>
+    node((at % 250) + 1, `${room}-pi`, { api: [], ...(at === 0 && { id: pi.host.id }) }),
+  );
+}
 
-  override history = {
-    chart: async (ask: HistoryQuery) => {
-      const steps = Math.floor((ask.toMs - ask.fromMs) / ask.stepMs);
-      const points = Array.from({ length: steps }, (_, at) => {
-        const mean = 21 + Math.sin(at / 9);
-        return { atMs: ask.fromMs + at * ask.stepMs, mean, min: mean - 0.2, max: mean + 0.2 };
-      });
-      return { ...ask, points };
-    },
-    segments: () => [],
+/**
+ * Serves rooms with five values each. One Pi measures them all, and only lists a Pi for each room,
+ * because hundreds of running Pis would take minutes to start.
+ */
+export async function serveLarge(context: TestContext, count = ROOMS) {
+  const rooms = Array.from({ length: count }, (_, at) => `room-${at}`);
+  const [pi] = await startOffice(context, ["room-0"]);
+  await assignFloors(pi, rooms.toSorted());
+  const nodes = nodesIn(pi, rooms);
+  context.mock.method(pi.use(nodesFeature), "list", () => nodes);
+
+  const measure = (at: number, turn: number) => {
+    const values = KINDS.map((kind, which) => [kind, 20 + ((at + which + turn) % 40) / 10]);
+    pi.measureAll(Object.fromEntries(values), { room: `room-${at}`, sensor: `climate-${at}` });
   };
+  for (const at of rooms.keys()) measure(at, 0);
 
-  constructor(private readonly count: number) {
-    super();
-    this.nodeList = Array.from({ length: count }, (_, at) => node((at % 250) + 1, nameOf(at)));
-    this.set(0);
-  }
-
-  override rooms(): readonly FullRoomView[] {
-    const floorOf = (at: number) => String(1 + Math.floor(at / ROOMS_PER_FLOOR));
-    this.roomList ??= super.rooms().map((room, at) => ({ floor: floorOf(at), ...room }));
-    return this.roomList;
-  }
-
-  /** Each turn changes a seventh of the rooms. */
-  set(turn: number): void {
-    this.roomList = undefined;
-    this.readingList = Array.from({ length: this.count }, (_, at) => at).flatMap((at) =>
-      KINDS.map((kind, which): ReadingView => {
-        const moved = (at + turn) % 7 === 0 ? turn : 0;
-        return {
-          node: idOf((at % 250) + 1),
-          sensor: `${nameOf(at)}/climate`,
-          sensorKey: `climate-${at}`,
-          room: `room-${at}`,
-          kind,
-          value: 20 + ((at + which + moved) % 40) / 10,
-          unit: unitOf(kind),
-          atWallMs: WALL_MS,
-          ageMs: 1_000,
-          stale: false,
-          simulated: false,
-        };
-      }),
-    );
-  }
-}
-
-export interface Served {
-  readonly office: LargeOffice;
-  readonly url: string;
-}
-
-export async function serveLarge(context: TestContext, rooms = ROOMS): Promise<Served> {
-  const office = new LargeOffice(rooms);
-  const staticDir = inRepository("dist/dashboard");
-  const { port } = await serveFake(context, { office, staticDir });
-  return { office, url: `http://127.0.0.1:${port}/` };
+  const { port, refresh } = await serveDashboard(context, pi);
+  /** Each turn changes two sevenths of the rooms, and sends them without the usual wait. */
+  const changeRooms = (turn: number) => {
+    for (const at of rooms.keys()) if ((at + turn) % 7 < 2) measure(at, turn);
+    refresh("rooms");
+  };
+  return { url: `http://127.0.0.1:${port}/`, changeRooms };
 }
 
 export interface Tab {

@@ -2,13 +2,15 @@ import assert from "node:assert/strict";
 import test, { after, before, type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import { fault } from "#base/problems/fault";
-import { problemOf } from "#base/problems/problem";
-import type { MeshDocument } from "#office/nodes/schemas";
-import { idOf, node } from "../support/api-fake-office.ts";
-import { serveFake } from "../support/api-harness.ts";
+import { alertsFeature } from "#office/alerts/feature";
+import { nodesFeature } from "#office/nodes/feature";
+import type { NodeView } from "#office/nodes/nodes";
+import { problemAt } from "#office/nodes/problems";
+import type { MemoryPi } from "../support/memory-office.ts";
 import { accessibilityIssues, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
-import { LargeOffice } from "./large-office.ts";
-import { openPage, staticDir } from "./six-rooms.ts";
+import { assignFloors, nodesIn } from "./large-office.ts";
+import { serveDashboard, startOffice } from "./served-office.ts";
+import { openPage } from "./six-rooms.ts";
 
 let browser: Browser | undefined;
 before(async () => {
@@ -18,44 +20,47 @@ after(() => browser?.close());
 
 const ROOMS = ["open-space", "kitchen", "meeting-room", "lab", "hall", "library", "shop", "studio"];
 
-/** Each Pi has links to two near and two far ones. The first serves the page. */
-class LinkedOffice extends LargeOffice {
-  constructor(count: number) {
-    super(count);
-    const steps = [1, count > 8 ? 67 : 3].flatMap((step) => [step, count * step - step]);
-    this.nodeList = this.nodeList.map((_, at) => {
-      const others = new Set(steps.map((step) => (at + step) % count).filter((to) => to !== at));
-      const room = (count <= ROOMS.length && ROOMS[at]) || `room-${at}`;
-      return node(at + 1, `${room}-pi`, { links: [...others].map((to) => idOf(to + 1)) });
-    });
-  }
+const roomsOf = (count: number) =>
+  Array.from({ length: count }, (_, at) => (count <= ROOMS.length && ROOMS[at]) || `room-${at}`);
 
-  override mesh(): MeshDocument {
-    const agreeing = this.nodeList.filter(({ state }) => state === "alive").length;
-    const shared = agreeing === this.nodeList.length ? "all-agree" : "online-agree";
-    const agreement = { state: agreeing === 1 ? "alone" : shared, agreeing } as const;
-    return { ...super.mesh(), active: this.nodeList[0]?.links ?? [], agreement };
-  }
-
-  /** Loses one Pi, and gives the next one a problem. */
-  breakAt(at: number): void {
-    const { id = "", name = "", room = "" } = this.nodeList[at + 1] ?? {};
-    const subject = { kind: "pi", id, name } as const;
-    const problem = problemOf(fault("store-full", { entries: 9 }), { subject, room });
-    this.problemList = [{ ...problem, audience: "everybody" }];
-    this.nodeList = this.nodeList.map((pi, index) =>
-      index === at ? { ...pi, state: "lost", links: [] } : pi,
-    );
-    this.changed("nodes", "mesh", "alerts");
-  }
+/** Views of Pis that each have links to two near and two far ones. The first serves the page. */
+function linkedNodes(pi: MemoryPi, count: number): readonly NodeView[] {
+  const nodes = nodesIn(pi, roomsOf(count));
+  const steps = [1, count > 8 ? 67 : 3].flatMap((step) => [step, count * step - step]);
+  return nodes.map((one, at) => {
+    const others = new Set(steps.map((step) => (at + step) % count).filter((to) => to !== at));
+    return { ...one, links: [...others].flatMap((to) => nodes[to]?.id ?? []) };
+  });
 }
 
-async function openPicture(context: TestContext, office: LinkedOffice) {
-  const { port, stop } = await serveFake(context, { office, staticDir });
+/** Makes `pi` list a problem of another Pi that visitors see too. */
+function mockProblem(context: TestContext, pi: MemoryPi, name: string): void {
+  const troubled =
+    pi
+      .use(nodesFeature)
+      .list()
+      .find((one) => one.name === name) ?? assert.fail(name);
+  const problem = problemAt(troubled, fault("store-full", { entries: 9 }));
+  context.mock.method(pi.use(alertsFeature), "list", () => [{ ...problem, audience: "everybody" }]);
+}
+
+/** Makes `pi` list these Pis, and report the links of the first one as its own. */
+function mockNodes(context: TestContext, pi: MemoryPi, nodes: readonly NodeView[]): void {
+  const feature = pi.use(nodesFeature);
+  const agreeing = nodes.filter(({ state }) => state === "alive").length;
+  const shared = agreeing === nodes.length ? "all-agree" : "online-agree";
+  const agreement = { state: agreeing === 1 ? "alone" : shared, agreeing } as const;
+  const mesh = { ...feature.status.view(), active: nodes[0]?.links ?? [], agreement };
+  context.mock.method(feature, "list", () => nodes);
+  context.mock.method(feature.status, "view", () => mesh);
+}
+
+async function openPicture(context: TestContext, pi: MemoryPi) {
+  const { port, stop, refresh } = await serveDashboard(context, pi);
   const opened = await openPage(browser, context, port, { reducedMotion: "reduce" });
   await opened.page.evaluate(`location.hash = "#/pis"`);
   await opened.page.locator(".mesh-picture").waitFor();
-  return { ...opened, stop };
+  return { ...opened, stop, refresh };
 }
 
 interface Box {
@@ -93,15 +98,17 @@ async function assertTidy(page: Page, name: string): Promise<void> {
 }
 
 test("a lost Pi keeps its place and loses its links", { skip }, async (context) => {
-  const office = new LinkedOffice(5);
-  const { page, problems } = await openPicture(context, office);
+  const [pi, kitchen] = await startOffice(context, roomsOf(5));
+  const { page, problems } = await openPicture(context, pi);
   await page.getByRole("heading", { name: "All 5 Pis agree" }).waitFor();
   await page.getByRole("link", { name: /^open-space-pi Open space Serves this page/ }).waitFor();
   assert.equal(await page.locator(".mesh-links path").count(), 10);
   await assertTidy(page, "5");
   const places = await boxesOf(page, ".ring-field .pi-disc");
 
-  office.breakAt(1);
+  mockProblem(context, pi, "meeting-room-pi");
+  kitchen?.kill("powerCut");
+  await pi.office.run(20_000);
   await page.getByRole("heading", { name: "The 4 online Pis agree" }).waitFor();
   await page.getByRole("link", { name: /^meeting-room-pi .* Needs attention/ }).waitFor();
   await page.getByRole("link", { name: "kitchen-pi Kitchen Lost contact", exact: true }).waitFor();
@@ -116,7 +123,8 @@ test("a lost Pi keeps its place and loses its links", { skip }, async (context) 
 });
 
 test("the picture claims no agreement while no Pi answers", { skip }, async (context) => {
-  const { page, stop } = await openPicture(context, new LinkedOffice(2));
+  const [pi] = await startOffice(context, roomsOf(2));
+  const { page, stop } = await openPicture(context, pi);
   await page.getByRole("heading", { name: "Both Pis agree" }).waitFor();
   await stop();
   await page.locator(".mesh-picture").getByRole("heading", { name: "No Pi answers" }).waitFor();
@@ -124,14 +132,13 @@ test("the picture claims no agreement while no Pi answers", { skip }, async (con
 });
 
 test("1 to 10 Pis fit on a phone, also with a long name", { skip }, async (context) => {
-  const office = new LinkedOffice(1);
-  const { page } = await openPicture(context, office);
+  const [pi] = await startOffice(context, roomsOf(1));
+  const { page, refresh } = await openPicture(context, pi);
   for (const count of [1, 2, 3, 8, 9, 10]) {
     const name = "second-floor-east-wing-meeting-room-pi";
-    office.nodeList = new LinkedOffice(count).nodeList.map((pi, at) =>
-      at === 8 ? { ...pi, name } : pi,
-    );
-    office.changed("nodes", "mesh");
+    const nodes = linkedNodes(pi, count).map((one, at) => (at === 8 ? { ...one, name } : one));
+    mockNodes(context, pi, nodes);
+    refresh("nodes", "mesh");
     await page.locator(`.mesh-ring[data-pis="${count}"]`).waitFor();
     await assertTidy(page, String(count));
   }
@@ -140,9 +147,15 @@ test("1 to 10 Pis fit on a phone, also with a long name", { skip }, async (conte
 test("200 Pis are dots on their floors, and the keyboard chooses one", {
   skip,
 }, async (context) => {
-  const office = new LinkedOffice(200);
-  office.breakAt(120);
-  const { page } = await openPicture(context, office);
+  const [pi] = await startOffice(context, ["room-0"]);
+  await assignFloors(pi, roomsOf(200));
+  const nodes = linkedNodes(pi, 200).map((one, at) =>
+    at === 120 ? { ...one, state: "lost" as const, links: [] } : one,
+  );
+  mockNodes(context, pi, nodes);
+  mockProblem(context, pi, "room-121-pi");
+
+  const { page } = await openPicture(context, pi);
   const picture = page.locator(".mesh-picture");
   assert.equal(await picture.getByRole("group", { name: "Floor 2" }).locator("input").count(), 50);
   await picture.locator(".mesh-links path").nth(3).waitFor({ state: "attached" });

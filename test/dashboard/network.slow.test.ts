@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
+import { networkFeature } from "#office/network/feature";
 import type { HostDocument, SubnetDocument } from "#office/network/schemas";
 import type { RegistrationDocument } from "#office/people/schemas";
-import { FakeOffice } from "../support/api-fake-office.ts";
-import { serveFake } from "../support/api-harness.ts";
 import {
   accessibilityIssues,
   card,
@@ -17,7 +16,8 @@ import {
 } from "./chromium.ts";
 import { host } from "./fake-hosts.ts";
 import { macOf, servePeople } from "./people-office.ts";
-import { openPage, staticDir } from "./six-rooms.ts";
+import { serveKitchen } from "./served-office.ts";
+import { openPage } from "./six-rooms.ts";
 
 let browser: Browser | undefined;
 before(async () => {
@@ -39,16 +39,16 @@ const KNOWN = [
 ];
 
 test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, async (context) => {
-  const office = new FakeOffice();
-  office.role = "use";
-  office.devices = [...KNOWN, ...Array.from({ length: 996 }, (_, at) => host(at + 4))];
+  const { port, pi, refresh } = await serveKitchen(context);
+  const network = pi.use(networkFeature);
+  let hosts = [...KNOWN, ...Array.from({ length: 996 }, (_, at) => host(at + 4))];
   const subnet = { partly: false, pis: ["kitchen-pi"] };
   const subnets: readonly SubnetDocument[] = [
     { ...subnet, subnet: "10.0.0.0/22", state: "searched", searched_by: "kitchen-pi" },
     { ...subnet, subnet: "10.7.0.0/24", state: "no-pi", searched_by: null, pis: ["hall-pi"] },
   ];
-  office.subnets = () => subnets;
-  const { port } = await serveFake(context, { office, staticDir });
+  context.mock.method(network, "list", () => hosts);
+  context.mock.method(network, "subnets", () => subnets);
   const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
   const rows = page.locator(".hosts > li");
   await page.getByRole("link", { name: "996 unknown devices" }).click();
@@ -73,8 +73,8 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   await page.getByRole("searchbox").fill("brother");
   await waitForText(card(page, "Printer"), /Watched.*10\.0\.3\.232.*Seen now/);
   assert.equal(await rows.count(), 1);
-  office.devices = office.devices.map((one) => (one.watched ? { ...one, state: "gone" } : one));
-  office.changed("network");
+  hosts = hosts.map((one) => (one.watched ? { ...one, state: "gone" } : one));
+  refresh("network");
   await waitForText(card(page, "Printer"), /Not here · last seen/);
   await screenshot(page, "network-search");
 
@@ -89,10 +89,9 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
 });
 
 test("a subnet that is only partly searched is not folded away", { skip }, async (context) => {
-  const office = new FakeOffice();
+  const { port, pi } = await serveKitchen(context);
   const large = { subnet: "10.0.0.0/16", partly: true, pis: ["pi"], searched_by: "pi" };
-  office.subnets = () => [{ ...large, state: "searched" }];
-  const { port } = await serveFake(context, { office, staticDir });
+  context.mock.method(pi.use(networkFeature), "subnets", () => [{ ...large, state: "searched" }]);
   const { page } = await openPage(browser, context, port);
   await page.goto(`http://127.0.0.1:${port}/#/network`);
   await page.getByText("It is too large to search completely").waitFor();

@@ -1,33 +1,25 @@
 import assert from "node:assert/strict";
-import test from "node:test";
-import type { HistoryQuery } from "#office/history/charts";
-import { serveFake } from "../support/api-harness.ts";
+import test, { after, before } from "node:test";
+import type { Browser } from "playwright-core";
+import { historyFeature } from "#office/history/feature";
 import { launch, skip } from "./chromium.ts";
-import { sixRoomOffice, staticDir } from "./six-rooms.ts";
+import { serveKitchen } from "./served-office.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** An office that remembers the times of the charts that it was asked for. */
-function officeWithHistory() {
-  const asked: HistoryQuery[] = [];
-  const history = {
-    chart: async (query: HistoryQuery) => {
-      asked.push(query);
-      return { ...query, points: [{ atMs: query.fromMs, mean: 21, min: 20, max: 22 }] };
-    },
-    segments: () => [],
-  };
-  return { office: Object.assign(sixRoomOffice(), { history }), asked };
-}
+let browser: Browser;
+before(async () => {
+  if (skip === false) browser = await launch();
+});
+after(() => browser?.close());
 
 test("a tablet of 2020 whose clock is two days ahead shows the same charts", {
   skip,
 }, async (context) => {
-  const { office, asked } = officeWithHistory();
-  const { port } = await serveFake(context, { office, staticDir });
-  const browser = await launch();
-  context.after(() => browser.close());
+  const { port, pi } = await serveKitchen(context);
+  const chart = context.mock.method(pi.use(historyFeature), "chart");
   const page = await browser.newPage();
+  context.after(() => page.close());
   const errors: string[] = [];
   page.on("pageerror", ({ message }) => errors.push(message));
   await page.addInitScript(() => {
@@ -40,16 +32,16 @@ test("a tablet of 2020 whose clock is two days ahead shows the same charts", {
   });
   await page.goto(`http://127.0.0.1:${port}/#/room/kitchen`);
   await page.locator("canvas").waitFor();
+  const asked = chart.mock.calls.map((call) => call.arguments[0]);
   assert.ok(asked.length > 0);
   for (const { toMs } of asked) assert.ok(Math.abs(toMs - Date.now()) < HOUR_MS);
   assert.deepEqual(errors, []);
 });
 
 test("a browser that can't run the page says so", { skip }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
-  const browser = await launch();
-  context.after(() => browser.close());
+  const { port } = await serveKitchen(context);
   const page = await browser.newPage();
+  context.after(() => page.close());
   await page.route("**/*.js", (route) => route.fulfill({ body: "this is no JavaScript" }));
   await page.goto(`http://127.0.0.1:${port}/`);
   await page.getByText("this browser is too old").waitFor({ timeout: 30_000 });

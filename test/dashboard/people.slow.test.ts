@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import { phoneChange } from "#office/people/changes";
+import { peopleFeature } from "#office/people/feature";
 import type { PersonDocument } from "#office/people/schemas";
-import { FakeOffice } from "../support/api-fake-office.ts";
-import { serveFake } from "../support/api-harness.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import {
@@ -18,7 +17,8 @@ import {
   waitForText,
 } from "./chromium.ts";
 import { macOf, privateMacOf, servePeople } from "./people-office.ts";
-import { openPage, staticDir } from "./six-rooms.ts";
+import { serveKitchen } from "./served-office.ts";
+import { openPage } from "./six-rooms.ts";
 
 let browser: Browser | undefined;
 before(async () => {
@@ -153,7 +153,7 @@ test("the cookie does not bring back a phone that was removed", { skip }, async 
 });
 
 test("a device that can't be registered reads why, in its language", { skip }, async (context) => {
-  const { port } = await serveFake(context, { staticDir });
+  const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port, { locale: "pt-PT" });
   let status = 404;
   await page.route("**/v1/me", (route) => route.fulfill({ status, json: { detail: "English" } }));
@@ -171,11 +171,10 @@ test("a device that can't be registered reads why, in its language", { skip }, a
 });
 
 test("a person whom no Pi could see is never shown as away", { skip }, async (context) => {
-  const office = new FakeOffice();
+  const { port, pi, refresh } = await serveKitchen(context);
   const rui: PersonDocument = { person: "Rui", in: false, since: null, devices: [] };
   let ana: PersonDocument = { ...rui, person: "Ana", in: null, reason: "no-pi" };
-  office.people = { ...office.people, list: () => [ana, rui] };
-  const { port } = await serveFake(context, { office, staticDir });
+  context.mock.method(pi.use(peopleFeature), "list", () => [ana, rui]);
   const { page } = await openPage(browser, context, port);
   const unknown = page.getByText("Unknown for Ana: no working Pi is in that network");
   const nobody = page.getByText(/Nobody in|No registered person is in/);
@@ -191,7 +190,7 @@ test("a person whom no Pi could see is never shown as away", { skip }, async (co
   await unknown.waitFor();
   assert.equal(await nobody.count(), 0);
   ana = { ...rui, person: "Ana" };
-  office.changed("people");
+  refresh("people");
   await nobody.waitFor();
 });
 

@@ -5,10 +5,12 @@ import { fault } from "#base/problems/fault";
 import type { ProblemAudience } from "#base/problems/order";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { PROBLEM_TYPES } from "#base/problems/problem-types";
+import { alertsFeature } from "#office/alerts/feature";
 import { problemTitle } from "#office/alerts/shared/title";
+import { nodesFeature } from "#office/nodes/feature";
 import { problemAt } from "#office/nodes/problems";
-import { FakeOffice, node } from "../support/api-fake-office.ts";
-import { serveFake } from "../support/api-harness.ts";
+import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
+import { node } from "../support/example-views.ts";
 import {
   accessibilityIssues,
   card,
@@ -21,7 +23,8 @@ import {
   waitForText,
 } from "./chromium.ts";
 import { roomProblem } from "./fake-problems.ts";
-import { openPage, sixRoomOffice, staticDir } from "./six-rooms.ts";
+import { serveKitchen, serveSixRooms } from "./served-office.ts";
+import { openPage } from "./six-rooms.ts";
 
 let browser: Browser | undefined;
 before(async () => {
@@ -42,11 +45,10 @@ const SHOWN = `new Promise((resolve) => setTimeout(resolve)).then(() => [
 ])`;
 
 /** A page that gets changes of the list from the test, because a Pi sends only three a second. */
-async function openReader(context: TestContext, role: FakeOffice["role"], path: string) {
-  const office = new FakeOffice();
-  office.role = role;
-  const { port } = await serveFake(context, { office, staticDir });
-  const page = await (browser ?? assert.fail()).newPage({ viewport: WALL });
+async function openReader(context: TestContext, role: "administrator" | "use", path: string) {
+  const { port } = await serveKitchen(context);
+  const extraHTTPHeaders = role === "administrator" ? AS_ADMINISTRATOR : {};
+  const page = await (browser ?? assert.fail()).newPage({ viewport: WALL, extraHTTPHeaders });
   context.after(() => page.close());
 
   await page.addInitScript(KEEP_SOCKET);
@@ -98,19 +100,25 @@ for (const { name, role, path, reads } of READERS) {
 }
 
 /** A dead Pi with an effect, a weak battery, a broken setting, and the six rooms' own problems. */
-function troubledOffice(): FakeOffice {
-  const office = sixRoomOffice();
-  const lost = problemAt(node(4, "library-pi", { room: "library" }), fault("pi-lost"));
+async function serveTroubledOffice(context: TestContext) {
+  const served = await serveSixRooms(context);
+  const { pi, library, hall } = served;
+  const lost = problemAt(
+    { id: library.host.id, name: "library-pi", room: "library" },
+    fault("pi-lost"),
+  );
   const subject = { kind: "device", id: "thermometer", name: "Thermometer" } as const;
   const chat = fault("chat-failing", { service: "slack", reason: "HTTP 500" });
-  office.problemList = [
+  const alerts = pi.use(alertsFeature);
+  const listed = [
     lost,
     roomProblem("library", fault("room-silent"), lost),
     problemOf(fault("battery-low", { percent: 3 }), { subject, room: "kitchen" }),
-    problemAt(node(2, "hall-pi"), chat),
-    ...office.problemList.filter(({ room }) => room !== "library"),
+    problemAt({ id: hall.host.id, name: "hall-pi", room: "hall" }, chat),
+    ...alerts.list().filter(({ room }) => room !== "library"),
   ];
-  return office;
+  const list = context.mock.method(alerts, "list", () => listed);
+  return { ...served, listed, list };
 }
 
 const rows = (page: Page) => page.locator(".problems > li");
@@ -118,14 +126,15 @@ const rows = (page: Page) => page.locator(".problems > li");
 test("one tap leads from every view to all problems, which say what to do", {
   skip,
 }, async (context) => {
-  const office = troubledOffice();
-  const { port } = await serveFake(context, { office, staticDir });
-  const { page, problems } = await openPage(browser, context, port);
+  const { port, listed, list, refresh } = await serveTroubledOffice(context);
+  const { page, problems } = await openPage(browser, context, port, {
+    extraHTTPHeaders: AS_ADMINISTRATOR,
+  });
   await waitForText(page.locator(".glance"), /^library-pi is offline.*and more/);
   await waitForText(card(page, "Kitchen"), /Thermometer needs a/);
   await screenshot(page, "problems-first");
 
-  const badge = page.getByRole("link", { name: `${office.problemList.length} problems` });
+  const badge = page.getByRole("link", { name: `${listed.length} problems` });
   for (const view of ["People", "Devices", "Pis"]) {
     await openView(page, view);
     await badge.click();
@@ -143,17 +152,15 @@ test("one tap leads from every view to all problems, which say what to do", {
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
 
   await badge.click();
-  office.problemList = [];
-  office.changed("nodes");
+  list.mock.mockImplementation(() => []);
+  refresh("nodes");
   await page.getByRole("heading", { name: "Nothing needs your attention" }).waitFor();
   assert.equal(await page.locator(".problem-badge").count(), 0);
   assert.deepEqual(problems, []);
 });
 
 test("a visitor reads problems in her language, without the chores", { skip }, async (context) => {
-  const office = troubledOffice();
-  office.role = "use";
-  const { port } = await serveFake(context, { office, staticDir });
+  const { port } = await serveTroubledOffice(context);
   const { page } = await openPage(browser, context, port, { locale: "pt-PT", viewport: WALL });
   await page.getByRole("link", { name: "library-pi está offline" }).click();
   await waitForText(rows(page), /Thermometer precisa de pilha.*\(3 %\)/);
@@ -169,16 +176,16 @@ test("a visitor reads problems in her language, without the chores", { skip }, a
 test("a value is grey as soon as its card says that its Pi is offline", {
   skip,
 }, async (context) => {
-  const office = sixRoomOffice();
-  const { port } = await serveFake(context, { office, staticDir });
-  const { page } = await openPage(browser, context, port);
+  const { port, pi: served, refresh } = await serveKitchen(context);
+  const list = context.mock.method(served.use(alertsFeature), "list");
+  const { page } = await openPage(browser, context, port, { extraHTTPHeaders: AS_ADMINISTRATOR });
   const kitchen = card(page, "Kitchen");
   await kitchen.locator(".temperature:not(.stale)").waitFor();
 
-  const pi = office.nodeList.find(({ name }) => name === "kitchen-pi") ?? assert.fail();
+  const pi = served.use(nodesFeature).list()[0] ?? assert.fail();
   const broker = fault("broker-unreachable", { reason: "timeout" });
-  office.problemList = [problemAt(pi, fault("pi-lost")), problemAt(pi, broker)];
-  office.changed("nodes");
+  list.mock.mockImplementation(() => [problemAt(pi, fault("pi-lost")), problemAt(pi, broker)]);
+  refresh("nodes");
   await waitForText(kitchen, /kitchen-pi is offline/);
   assert.equal(await kitchen.locator(".temperature.stale").count(), 1);
 
@@ -186,8 +193,10 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   await openView(page, "Devices");
   await waitForText(page.locator(".devices .problem"), /use the MQTT broker \(timeout\)/);
 
-  office.problemList = [problemAt(pi, fault("pi-cut-off", { reached: 0, others: 2 }))];
-  office.changed("nodes");
+  list.mock.mockImplementation(() => [
+    problemAt(pi, fault("pi-cut-off", { reached: 0, others: 2 })),
+  ]);
+  refresh("nodes");
   await page.getByText("has lost contact with many other Pis").waitFor();
 });
 

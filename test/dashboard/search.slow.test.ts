@@ -1,57 +1,40 @@
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
+import test, { after, before, type TestContext } from "node:test";
 import type { Browser } from "playwright-core";
-import { fault } from "#base/problems/fault";
-import type { NodeView } from "#office/nodes/nodes";
-import { problemAt } from "#office/nodes/problems";
-import type { PersonDocument } from "#office/people/schemas";
-import type { FullRoomView } from "#office/rooms/views";
-import { FakeOffice, idOf, node, reading } from "../support/api-fake-office.ts";
-import { serveFake } from "../support/api-harness.ts";
-import { inRepository } from "../support/repository.ts";
+import { HICCUP_MS } from "#base/problems/problem-types";
+import { nodesFeature } from "#office/nodes/feature";
+import { phoneChange } from "#office/people/changes";
+import { roomChange } from "#office/rooms/changes";
 import { accessibilityIssues, launch, PHONE, screenshot, skip, waitForText } from "./chromium.ts";
+import { assignFloors, nodesIn } from "./large-office.ts";
+import { macOf } from "./people-office.ts";
+import { serveDashboard, startOffice } from "./served-office.ts";
 
 const ROOMS = 300;
-const FLOORS = 6;
 const PEOPLE = ["Ana Sousa", "José Silva", "Zoë Ek"];
 
-/** Six floors with 50 rooms each. The Pi of one room is offline. */
-class TallOffice extends FakeOffice {
-  degrees = 21.5;
-  override nodeList: readonly NodeView[] = Array.from({ length: 200 }, (_, at) =>
-    node(at + 1, `office-${at + 1}-pi`, {
-      room: `office-${at + 1}`,
-      ...(at === 76 && { state: "lost" as const }),
-    }),
+/** Serves six floors with 50 rooms each. Of the 200 Pis that it lists, one is offline. */
+async function serveTallOffice(context: TestContext) {
+  const rooms = Array.from({ length: ROOMS }, (_, at) => `office-${at + 1}`);
+  const [pi] = await startOffice(context, ["office-1"]);
+  const nodes = nodesIn(pi, rooms.slice(0, 200)).map((one) =>
+    one.room === "office-77" ? { ...one, state: "lost" as const } : one,
   );
-  override problemList = this.nodeList
-    .filter(({ state }) => state === "lost")
-    .map((pi) => problemAt(pi, fault("pi-lost")));
-  override people = {
-    subnets: () => [],
-    list: (): readonly PersonDocument[] =>
-      PEOPLE.map((person) => ({ person, in: true, since: null, devices: [] })),
-  };
+  context.mock.method(pi.use(nodesFeature), "list", () => nodes);
+  // A lost Pi only becomes a problem after a while.
+  await pi.office.run(2 * HICCUP_MS);
 
-  override rooms(): readonly FullRoomView[] {
-    return Array.from({ length: ROOMS }, (_, at) => {
-      const room = `office-${at + 1}`;
-      return {
-        room,
-        name: at === 211 ? "Sala de reuniões" : undefined,
-        floor: String(Math.floor((at * FLOORS) / ROOMS) + 1),
-        readings: [
-          reading({ kind: "temperature", room, value: this.degrees, node: idOf((at % 200) + 1) }),
-        ],
-        targets: [],
-        motion: undefined,
-        count: undefined,
-        advice: [],
-        calendar: undefined,
-        followedTargets: [],
-      };
-    });
-  }
+  await assignFloors(pi, rooms);
+  await pi.change([
+    roomChange({ room: "office-212" }, { name: "Sala de reuniões", floor: "5" }),
+    ...PEOPLE.map((name, at) => phoneChange(macOf(at + 1), name)),
+  ]);
+  const measure = (degrees: number) => {
+    for (const room of rooms) pi.measure(degrees, { room, sensor: room });
+  };
+  measure(21.5);
+
+  return { ...(await serveDashboard(context, pi)), measure };
 }
 
 let browser: Browser | undefined;
@@ -64,8 +47,7 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   skip,
 }, async (context) => {
   assert.ok(browser);
-  const staticDir = inRepository("dist/dashboard");
-  const { port } = await serveFake(context, { office: new TallOffice(), staticDir });
+  const { port } = await serveTallOffice(context);
   const page = await browser.newPage();
   context.after(() => page.close());
   await page.goto(`http://127.0.0.1:${port}/`);
@@ -104,23 +86,21 @@ test("a room has its newest value when somebody scrolls to it or opens it", {
   skip,
 }, async (context) => {
   assert.ok(browser);
-  const office = new TallOffice();
-  const { port } = await serveFake(context, {
-    office,
-    staticDir: inRepository("dist/dashboard"),
-  });
+  const { port, measure, refresh } = await serveTallOffice(context);
   const page = await browser.newPage();
   context.after(() => page.close());
   await page.goto(`http://127.0.0.1:${port}/`);
   const cards = page.locator("li.room");
   await cards.nth(ROOMS - 1).waitFor({ state: "attached" });
   // The node sends all rooms until it has heard which of them the page shows.
+  let degrees = 21.5;
   let newest = "";
   do {
-    office.degrees += 0.1;
-    assert.ok(office.degrees < 30, "the page keeps getting the rooms that it does not show");
-    newest = office.degrees.toFixed(1);
-    office.changed("rooms");
+    degrees += 0.1;
+    assert.ok(degrees < 30, "the page keeps getting the rooms that it does not show");
+    newest = degrees.toFixed(1);
+    measure(degrees);
+    refresh("rooms");
     await cards.first().getByText(newest).waitFor();
   } while ((await cards.last().textContent())?.includes(newest));
   await cards.last().scrollIntoViewIfNeeded();

@@ -3,12 +3,14 @@ import test, { after, before } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import type { Clock } from "#base/time/time";
 import type { HistoryQuery } from "#office/history/charts";
-import { FakeOffice, node, reading } from "../support/api-fake-office.ts";
-import { serveFake, WAIT_MS_MAX } from "../support/api-harness.ts";
+import { historyFeature } from "#office/history/feature";
+import { serve, WAIT_MS_MAX } from "../support/api-harness.ts";
+import type { MemoryPi } from "../support/memory-office.ts";
 import { underLoad, until } from "../support/until.ts";
-import { BookedOffice, LONG_NAME } from "./booked-office.ts";
+import { LONG_NAME, startBookedOffice } from "./booked-office.ts";
 import { card, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
-import { sixRoomOffice, staticDir } from "./six-rooms.ts";
+import { serveDashboard, serveKitchen, startOffice } from "./served-office.ts";
+import { staticDir } from "./six-rooms.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -25,17 +27,16 @@ before(async () => {
 });
 after(() => browser?.close());
 
-function officeOf(rooms: number): FakeOffice {
-  const office = new FakeOffice();
-  office.readingList = Array.from({ length: rooms }, (_, at) => at + 1).flatMap((number) => {
+/** Measures in the meeting rooms 1 to `rooms`. By default, their temperatures differ. */
+function measureRooms(pi: MemoryPi, rooms: number, degrees?: number): void {
+  for (let number = 1; number <= rooms; number++) {
     const room = `meeting-room-${number}`;
-    return [
-      reading({ kind: "temperature", room, value: 21 + (number % 5) }),
-      reading({ kind: "co2", room, value: 600 }),
-      reading({ kind: "motion", room, value: number % 2 === 0 }),
-    ];
-  });
-  return office;
+    const temperature = degrees ?? 21 + (number % 5);
+    pi.measureAll(
+      { temperature, co2: 600, motion: Number(number % 2 === 0) },
+      { room, sensor: room },
+    );
+  }
 }
 
 async function open(viewport = WALL): Promise<Page> {
@@ -61,8 +62,10 @@ const SHOWN = `[...document.querySelectorAll(".wall-tile")].map((tile) => [
 test("the wall page shows 5 and 300 rooms without scrolling or cut texts", {
   skip,
 }, async (context) => {
+  const [pi] = await startOffice(context, ["meeting-room-1"]);
+  const { port } = await serveDashboard(context, pi);
   for (const rooms of [1, 5, 8, 300]) {
-    const { port, stop } = await serveFake(context, { office: officeOf(rooms), staticDir });
+    measureRooms(pi, rooms);
     for (const viewport of SCREENS) {
       const page = await open(viewport);
       await page.goto(`http://127.0.0.1:${port}/wall`);
@@ -71,12 +74,12 @@ test("the wall page shows 5 and 300 rooms without scrolling or cut texts", {
       await screenshot(page, `wall-${rooms}-${viewport.width}`);
       await page.close();
     }
-    await stop();
   }
 });
 
 test("a tile says that its room is too cold", { skip }, async (context) => {
-  const { port } = await serveFake(context, { office: sixRoomOffice(), staticDir });
+  const { port, pi } = await serveKitchen(context);
+  pi.measure(17.6, { room: "workshop", sensor: "workshop" });
   const page = await open();
   context.after(() => page.close());
   await page.goto(`http://127.0.0.1:${port}/wall`);
@@ -92,21 +95,20 @@ test("after two days, the wall page shows current values and lines and uses no m
     wallMs: () => Date.now() + aheadMs,
     monotonicMs: () => performance.now() + aheadMs,
   };
-  const office = officeOf(5);
+  const [pi] = await startOffice(context, ["meeting-room-1"], Date.now());
+  measureRooms(pi, 5);
   const firstDay = Math.floor(Date.now() / DAY_MS);
   // Each day is a degree warmer.
   const degrees = (atMs: number) => 18 + atMs / DAY_MS - firstDay;
-  office.history = {
-    chart: async (query: HistoryQuery) => {
-      const steps = Math.floor((query.toMs - query.fromMs) / query.stepMs);
-      const points = Array.from({ length: steps }, (_, at) => {
-        const atMs = query.fromMs + at * query.stepMs;
-        return { atMs, mean: degrees(atMs), min: degrees(atMs), max: degrees(atMs) };
-      });
-      return { ...query, points };
-    },
-  };
-  let server = await serveFake(context, { office, staticDir, clock });
+  context.mock.method(pi.use(historyFeature), "chart", async (query: HistoryQuery) => {
+    const steps = Math.floor((query.toMs - query.fromMs) / query.stepMs);
+    const points = Array.from({ length: steps }, (_, at) => {
+      const atMs = query.fromMs + at * query.stepMs;
+      return { atMs, mean: degrees(atMs), min: degrees(atMs), max: degrees(atMs) };
+    });
+    return { ...query, points };
+  });
+  let server = await serve(context, { pi, staticDir, clock });
   const { port } = server;
   const page = await open();
   const errors: string[] = [];
@@ -154,16 +156,15 @@ test("after two days, the wall page shows current values and lines and uses no m
     aheadMs += HOUR_MS;
     await page.clock.fastForward(HOUR_MS);
     const value = Math.round(degrees(clock.wallMs()) * 10) / 10;
-    office.readingList = office.readingList.map((one) =>
-      one.kind === "temperature" ? { ...one, value, atWallMs: clock.wallMs() } : one,
-    );
+    pi.host.parts.clock.step(HOUR_MS);
+    measureRooms(pi, 5, value);
     if (hour === 24) {
       // The Pi restarts.
       await server.stop();
-      server = await serveFake(context, { office, staticDir, clock, listen: `127.0.0.1:${port}` });
+      server = await serve(context, { pi, staticDir, clock, listen: `127.0.0.1:${port}` });
       continue;
     }
-    office.changed("rooms");
+    server.refresh("rooms");
     await isCurrent(value);
     if (hour === 12) before = await heap();
   }
@@ -176,7 +177,7 @@ test("after two days, the wall page shows current values and lines and uses no m
 test("a wall reloads by itself if a file did not come, and after an update", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: officeOf(1), staticDir });
+  const { port } = await serveKitchen(context);
   const page = await open();
   context.after(() => page.close());
   let files: readonly string[] = [];
@@ -237,7 +238,7 @@ const SIGNS = {
 test("a door sign shows each state on phones and tablets, and none without a Pi", {
   skip,
 }, async (context) => {
-  const { port, stop } = await serveFake(context, { office: new BookedOffice(), staticDir });
+  const { port, stop } = await serveDashboard(context, await startBookedOffice(context));
   const page = await open();
   await page.clock.setFixedTime(Date.UTC(2001, 0, 1));
   await page.addInitScript("navigator.wakeLock.request = async (type) => (window.awake = type)");
@@ -276,7 +277,7 @@ test("a door sign shows each state on phones and tablets, and none without a Pi"
 test("each floor has its own wall page and plan, and rooms show their bookings", {
   skip,
 }, async (context) => {
-  const { port } = await serveFake(context, { office: new BookedOffice(), staticDir });
+  const { port } = await serveDashboard(context, await startBookedOffice(context));
   const page = await open();
   await page.goto(`http://127.0.0.1:${port}/#/plan`);
   await page.getByRole("button", { name: "Floor 3" }).click();
@@ -315,26 +316,27 @@ for (const [path, text] of [
   test(`when the Pi that served ${path} is gone, the page moves to another one`, {
     skip,
   }, async (context) => {
-    const office = new BookedOffice();
-    const first = await serveFake(context, { office, staticDir });
-    const second = await serveFake(context, { office, staticDir });
-    office.nodeList = [first, second].map(({ port }, at) =>
-      node(at + 1, `pi-${at + 1}`, { api: [`http://127.0.0.1:${port}`] }),
-    );
+    const pi = await startBookedOffice(context);
+    const other = await pi.office.add("other-pi", "kitchen");
+    const { clock } = other.host.parts;
+    clock.step(pi.context.clock.wallMs() - clock.wallMs());
+    const first = await serveDashboard(context, pi);
+    const second = await serveDashboard(context, other);
+    pi.office.urlsOf = (one) => [`http://127.0.0.1:${(one === pi ? first : second).port}`];
+    await pi.office.run(20_000);
+
     const page = await open();
     await page.clock.install();
     const whole = `${path}&language=pt&theme=dark`;
     await page.goto(`http://127.0.0.1:${first.port}${whole}`);
     await page.getByText(text).waitFor();
     await first.stop();
-    const isMoved = page.waitForURL(
-      (url) => url.href === `http://127.0.0.1:${second.port}${whole}`,
-    );
-    for (let turn = 0; turn < 40 && !page.url().includes(`:${second.port}`); turn++) {
+    await until("the page has moved", async () => {
+      if (page.url().includes(`:${second.port}`)) return true;
       await page.clock.fastForward(MINUTE_MS).catch(() => {});
-      await page.waitForTimeout(500);
-    }
-    await isMoved;
+      return false;
+    });
+    await page.waitForURL((url) => url.href === `http://127.0.0.1:${second.port}${whole}`);
     await page.reload();
     await page.getByText(text).waitFor();
     assert.equal(await page.locator("html").getAttribute("data-theme"), "dark");

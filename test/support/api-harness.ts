@@ -14,11 +14,11 @@ import type { Log } from "#base/log";
 import type { Clock } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import { accessFacts } from "#daemon/access-facts";
-import type { Feature, FeatureContext } from "#feature/feature";
+import type { ChangeListener, Feature, FeatureContext } from "#feature/feature";
+import { accessFeature } from "#office/access/feature";
 import { sensorsFeature } from "#office/sensors/feature";
 import { membersFeature } from "#trust/members/feature";
 import { SIM_RECOVERY_KEY, simSign, simSigner } from "../simulator/trust.ts";
-import { FakeOffice } from "./api-fake-office.ts";
 import { MemoryOffice, type MemoryPi } from "./memory-office.ts";
 import { until } from "./until.ts";
 
@@ -44,6 +44,14 @@ export const AS_ADMINISTRATOR = {
   authorization: `Bearer ${base64urlnopad.encode(new Uint8Array(32))}`,
 };
 
+/** Makes a Pi treat every request as an administrator's, so that access rules refuse nothing. */
+export function trustEverybody(pi: MemoryPi): void {
+  const access = pi.use(accessFeature);
+  const callerOf = access.callerOf.bind(access);
+  access.callerOf = (sender) =>
+    callerOf({ ...sender, key: SIM_RECOVERY_KEY.id, signer: SIM_RECOVERY_KEY });
+}
+
 /** The options for an API on loopback that serves these features. Keys are the simulator's. */
 export function optionsOf(context: FeatureContext): ApiOptions {
   const facts: AccessFacts = {
@@ -60,46 +68,50 @@ const KEYLESS: readonly (readonly [Feature, unknown])[] = [
   [membersFeature, { context: {}, members: { documents: () => [], codes: () => [] } }],
 ];
 
-type Over = Partial<ApiOptions> & { readonly clock?: Clock };
+/** The context for the API of a Pi in memory. Unlike the Pi, the API runs on real timers. */
+export function apiContextOf(pi: MemoryPi, clock: Clock, log: Log): FeatureContext {
+  const features = new Map([...pi.context.features, ...KEYLESS]);
+  const use = <T>(feature: Feature<T>) => features.get(feature) as T;
+  const counters = new Counters(log, clock);
+  return { ...pi.context, features, use, clock, timers: systemTimers, log, counters };
+}
+
+export type ServeOptions = Partial<ApiOptions> & { readonly clock?: Clock; readonly pi?: MemoryPi };
 
 /**
  * Starts a real API on loopback for a Pi of a memory office, and stops it when the test ends. The
  * API runs on real time. The office's time passes only in `pi.office.run`.
  */
-export async function serve(context: TestContext, over: Over & { readonly pi?: MemoryPi } = {}) {
+export async function serve(context: TestContext, over: ServeOptions = {}) {
   const { pi = await kitchenPi(context), clock = systemClock, ...rest } = over;
-  const features = new Map([...pi.context.features, ...KEYLESS]);
-  const use = <T>(feature: Feature<T>) => features.get(feature) as T;
-  const node = { ...pi.context, features, use, clock, timers: systemTimers };
-  const loggingTo = (log: Log) => ({ ...node, log, counters: new Counters(log, clock) });
-  const served = await start(context, (log) => ({ ...optionsOf(loggingTo(log)), ...rest }));
-  const { mock } = context.mock.method(pi.use(sensorsFeature).sensors, "push");
-  /** The readings that the Pi has accepted. */
-  const pushed = () => mock.calls.flatMap((call) => (call.result?.ok ? call.arguments[0] : []));
-  return { ...served, pi, pushed };
-}
-
-/** The same for a `FakeOffice`. */
-export async function serveFake(
-  context: TestContext,
-  over: Over & { readonly office?: FakeOffice } = {},
-) {
-  const { office = new FakeOffice(), clock = systemClock, ...rest } = over;
-  const options = (log: Log) => ({ ...optionsOf(office.context(clock, log)), ...rest });
-  return { ...(await start(context, options)), office };
-}
-
-async function start(context: TestContext, optionsWith: (log: Log) => ApiOptions) {
   const logged: string[] = [];
   const log: Log = {
     write: (level, message, fields) =>
       logged.push(`${level} ${message} ${JSON.stringify(fields ?? {})}`),
   };
-  const api = new ApiServer(optionsWith(log));
+
+  const listeners: ChangeListener[] = [];
+  const subscribe = (listener: ChangeListener) => {
+    listeners.push(listener);
+    return pi.context.subscribe(listener);
+  };
+  /** Makes the live socket read these lists again at once, for example after a test mocked one. */
+  const refresh = (...lists: string[]) => {
+    for (const listener of listeners) listener(new Set(lists), "urgent");
+  };
+
+  const api = new ApiServer({
+    ...optionsOf({ ...apiContextOf(pi, clock, log), subscribe }),
+    ...rest,
+  });
   await api.start();
   context.after(() => api.stop());
   const port = splitAddress(api.addresses()[0] ?? "")?.port ?? 0;
-  return { port, logged, stop: () => api.stop() };
+
+  const { mock } = context.mock.method(pi.use(sensorsFeature).sensors, "push");
+  /** The readings that the Pi has accepted. */
+  const pushed = () => mock.calls.flatMap((call) => (call.result?.ok ? call.arguments[0] : []));
+  return { port, logged, stop: () => api.stop(), pi, pushed, refresh };
 }
 
 export interface Reply {

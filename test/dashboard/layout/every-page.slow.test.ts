@@ -1,10 +1,10 @@
 // Two of the combinations in `matrix.long.test.ts`, and the proof that faults are found.
+
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser } from "playwright-core";
-import { serveFake } from "../../support/api-harness.ts";
 import { launch, skip } from "../chromium.ts";
-import { staticDir } from "../six-rooms.ts";
+import { serveKitchen } from "../served-office.ts";
 import { Inspector } from "./inspector.ts";
 import { type Combination, faultsOfAllPages, nameOf, SCREENS } from "./tour.ts";
 
@@ -35,7 +35,7 @@ const PLANTED = [
 ] as const;
 
 test("a planted fault of each kind is found", { skip }, async (context) => {
-  const { port } = await serveFake(context, { staticDir });
+  const { port } = await serveKitchen(context);
   const page = await browser.newPage({ viewport: SCREENS.phone, bypassCSP: true, locale: "en-GB" });
   context.after(() => page.close());
   const tab = await Inspector.of(page);

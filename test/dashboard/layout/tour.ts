@@ -1,5 +1,6 @@
 // Visits every page of an office. It finds them as a person does: it follows links, opens folded
 // parts, and presses buttons.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,11 +8,11 @@ import type { TestContext } from "node:test";
 import type { Browser } from "playwright-core";
 import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
-import { node } from "../../support/api-fake-office.ts";
-import { AS_ADMINISTRATOR, serveFake } from "../../support/api-harness.ts";
+import { alertsFeature } from "#office/alerts/feature";
+import { AS_ADMINISTRATOR } from "../../support/api-harness.ts";
 import { inRepository } from "../../support/repository.ts";
-import { BookedOffice, LONG_TITLE } from "../booked-office.ts";
-import { staticDir } from "../six-rooms.ts";
+import { LONG_TITLE, startBookedOffice } from "../booked-office.ts";
+import { serveDashboard } from "../served-office.ts";
 import { Inspector } from "./inspector.ts";
 import { LONG_NAMES, type OfficeState, serveOffice } from "./offices.ts";
 
@@ -73,17 +74,19 @@ export async function faultsOfAllPages(
   if (combination.state === "good") tour.views.add("problems");
   const missed = routeKinds().filter((view) => !tour.views.has(view));
 
-  // An office in memory reads no calendars.
-  const office = new BookedOffice();
-  office.nodeList = [node(1, "kitchen-pi", { api: [] })];
-  const { port, stop } = await serveFake(context, { office, staticDir });
+  const pi = await startBookedOffice(context);
+  const { port, stop } = await serveDashboard(context, pi);
   const tab = await tour.openTab("visitor");
   for (const path of BOOKED_PAGES) {
     await tab.load(`http://127.0.0.1:${port}${path}`);
     await tour.inspect(tab, `booked ${path}`, "page");
   }
-  office.problemList = [];
-  office.nodeList = [...office.nodeList, node(2, "hall-pi", { api: [], state: "lost" })];
+
+  const hall = await pi.office.add("hall-pi", "kitchen");
+  await pi.office.run(10_000);
+  hall.kill("powerCut");
+  await pi.office.run(20_000);
+  context.mock.method(pi.use(alertsFeature), "list", () => []);
   await tab.load(`http://127.0.0.1:${port}/`);
   await tour.inspect(tab, "a lost Pi that is no problem yet", "page");
   await stop();

@@ -1,41 +1,27 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { HistoryQuery } from "#office/history/charts";
-import { FakeOffice, type FakeService, idOf, WALL_MS } from "../../support/api-fake-office.ts";
-import { ask, serveFake } from "../../support/api-harness.ts";
+import { historyFeature } from "#office/history/feature";
+import { ask, serve } from "../../support/api-harness.ts";
+import { WALL_MS } from "../../support/example-views.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** An office with two steps of history. Records the requests. */
-class OldOffice extends FakeOffice {
-  readonly asked: HistoryQuery[] = [];
-  override history: FakeService<"history"> = {
-    chart: async (wanted) => {
-      this.asked.push(wanted);
-      if (wanted.room !== "kitchen") return { ...wanted, points: [] };
-      const points = [
-        { atMs: WALL_MS - HOUR_MS, mean: 20.123456, min: 19.5, max: 21 },
-        { atMs: WALL_MS, mean: 22, min: 22, max: 22 },
-      ];
-      return { ...wanted, points };
-    },
-    roomsWith: () => [],
-    segments: () => [
-      {
-        node: idOf(1),
-        sensor: "climate",
-        tier: "raw",
-        start: "2026-11-21T09:00:00.000Z",
-        sha256: "00ff",
-        sealed: true,
-      },
-    ],
-  };
+/** Two steps of history in the kitchen, and none in other rooms. */
+async function kitchenChart(wanted: HistoryQuery) {
+  if (wanted.room !== "kitchen") return { ...wanted, points: [] };
+
+  const points = [
+    { atMs: WALL_MS - HOUR_MS, mean: 20.123456, min: 19.5, max: 21 },
+    { atMs: WALL_MS, mean: 22, min: 22, max: 22 },
+  ];
+  return { ...wanted, points };
 }
 
 test("history is available as JSON and CSV, and invalid requests are refused", async (context) => {
-  const office = new OldOffice();
-  const { port } = await serveFake(context, { office });
+  const { port, pi } = await serve(context);
+  const chart = context.mock.method(pi.use(historyFeature), "chart", kitchenChart);
+  const lastQuery = () => chart.mock.calls.at(-1)?.arguments[0];
   const get = async (query: string, headers = {}) =>
     await ask(port, `/v1/history?${query}`, { headers });
   const kitchen = "room=kitchen&kind=temperature";
@@ -66,11 +52,11 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
 
   // The default is a day. Steps begin at multiples of their length.
   await get(kitchen);
-  const day = office.asked.at(-1);
+  const day = lastQuery();
   assert.equal(day?.stepMs, 300_000);
   assert.equal((day?.fromMs ?? 1) % 300_000, 0);
   await get(`${kitchen}&from=-6h&to=2026-11-21T10:00:00Z&step=60`);
-  assert.equal(office.asked.at(-1)?.fromMs, Date.UTC(2026, 10, 21, 4));
+  assert.equal(lastQuery()?.fromMs, Date.UTC(2026, 10, 21, 4));
 
   const wrong: Readonly<Record<string, RegExp>> = {
     "kind=temperature&channel=left": /send either room, or device/,
@@ -94,21 +80,23 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
   assert.equal(unknown.status, 404);
   assert.match(String(unknown.json().detail), /known are: kitchen/);
   // A room without readings of this kind has an empty chart. This is not an error.
-  office.readingList = [
-    ...office.readingList,
-    { ...office.readingList[0], room: "attic" } as never,
-  ];
+  pi.measure(18, { room: "attic", sensor: "attic" });
   assert.deepEqual((await get("room=attic&kind=co2")).json().points, []);
+});
 
-  const segments = await ask(port, `/v1/history/segments?${kitchen}`);
-  assert.deepEqual(segments.json(), [
-    {
-      node: idOf(1),
-      sensor: "climate",
-      tier: "raw",
-      start: "2026-11-21T09:00:00.000Z",
-      sha256: "00ff",
-      sealed: true,
-    },
-  ]);
+test("the stored segments of a room are listed with their hashes", async (context) => {
+  const { port, pi } = await serve(context);
+  await pi.office.run(HOUR_MS + 600_000);
+
+  const reply = await ask(port, "/v1/history/segments?room=kitchen&kind=temperature");
+
+  const [{ sha256, ...segment }] = JSON.parse(reply.text);
+  assert.match(sha256, /^[\da-f]{64}$/);
+  assert.deepEqual(segment, {
+    node: pi.host.id,
+    sensor: "climate",
+    tier: "raw",
+    start: "2026-01-05T08:00:00.000Z",
+    sealed: true,
+  });
 });

@@ -2,24 +2,17 @@ import { connect } from "node:net";
 import { ApiServer } from "#api/server";
 import { splitAddress } from "#base/id";
 import { KIND_NAMES } from "#base/readings/kind";
-import { ok } from "#base/result";
-import { accessFacts } from "#daemon/access-facts";
-import { FakeOffice } from "../../support/api-fake-office.ts";
-import { systemClock } from "../../support/api-harness.ts";
+import { err } from "#base/result";
+import { calendarsFeature } from "#office/calendars/feature";
+import { apiContextOf, optionsOf, systemClock, trustEverybody } from "../../support/api-harness.ts";
+import { MemoryOffice } from "../../support/memory-office.ts";
 import { type FuzzTarget, hold } from "./target.ts";
 
-/** A fake office that accepts all writes and stores none. */
-class Forgetful extends FakeOffice {
-  override push() {
-    return ok(undefined);
-  }
-}
-
 interface Served {
-  readonly api: ApiServer;
   readonly port: number;
   /** Errors in the node's log. */
   readonly failures: string[];
+  stop(): Promise<void>;
 }
 
 let serving: Promise<Served> | undefined;
@@ -35,18 +28,29 @@ async function serve(): Promise<Served> {
     write: (level: string, message: string, fields: object = {}) =>
       failures.push(`${level} ${message} ${JSON.stringify(fields)}`),
   };
-  const context = new Forgetful().context(systemClock, log);
-  const common = { listen: "127.0.0.1:0", hosts: [] } as const;
-  const api = new ApiServer({ ...common, context, facts: accessFacts(context) });
+
+  const cleanUps: (() => Promise<void>)[] = [];
+  const office = new MemoryOffice({ after: (cleanUp) => void cleanUps.push(cleanUp) });
+  const pi = await office.add("kitchen-pi", "kitchen", "sensors: [{ platform: push, name: desk }]");
+  pi.measure(21.5);
+  // Inputs have to reach the code behind the access rules, but never an address that they contain.
+  trustEverybody(pi);
+  pi.use(calendarsFeature).fetcher.readFeed = async () => err("this test has no network");
+
+  const api = new ApiServer(optionsOf(apiContextOf(pi, systemClock, log)));
   await api.start();
   const [address = ""] = api.addresses();
-  return { api, port: splitAddress(address)?.port ?? 0, failures };
+  const stop = async () => {
+    await api.stop();
+    for (const cleanUp of cleanUps) await cleanUp();
+  };
+  return { port: splitAddress(address)?.port ?? 0, failures, stop };
 }
 
 async function close(): Promise<void> {
   const open = await serving;
   serving = undefined;
-  await open?.api.stop();
+  await open?.stop();
 }
 
 /** Sends bytes, closes its side and returns the answer. */
