@@ -1,7 +1,8 @@
 // Builds the program into dist: the daemon, the dashboard and the schema of watercooler.yaml.
-//   --low-memory  builds one part at a time and writes no source maps, so that a Pi can do it
+//   --server-only  leaves out the dashboard, and keeps the files that a running demo still needs
+//   --low-memory   builds one part at a time and writes no source maps, so that a Pi can do it
 import { spawn } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
@@ -75,32 +76,50 @@ async function bundle() {
 
 async function page() {
   const config = "src/dashboard/vite.config.ts";
-  if (!existsSync(config)) return;
   const vite = packageFile("vite", "bin", "vite.js");
   // On a Pi it would warn that it is slow.
   const level = isForPi ? "error" : "warn";
   await run("vite", [vite, "build", "--config", config, "--logLevel", level]);
 }
 
-// Node.js keeps compiled code there, and never deletes that of an earlier build.
-rmSync("dist/cache", { recursive: true, force: true });
-mkdirSync("dist/cache", { recursive: true });
-// Other tools also write to dist, so remove only these.
-for (const own of [STAMP, SCHEMA, "dist/describe", "dist/app", "dist/dashboard"]) {
-  rmSync(own, { recursive: true, force: true });
+function copyLocales() {
+  cpSync("src/locales", "dist/app/locales", {
+    recursive: true,
+    filter: (path) => !path.endsWith(".md"),
+  });
 }
-// The stamp has the time of the start, so that a file changed during the build is built next time.
-const started = new Date();
-cpSync("src/locales", "dist/app/locales", {
-  recursive: true,
-  filter: (path) => !path.endsWith(".md"),
-});
-const parts = [];
-for (const together of isForPi ? [[page], [bundle], [describe]] : [[describe, bundle, page]]) {
-  parts.push(...(await Promise.allSettled(together.map((part) => part()))));
+
+/** Builds these parts at the same time. Ends the process if one of them fails. */
+async function buildTogether(...parts) {
+  const results = await Promise.allSettled(parts.map((part) => part()));
+  const failures = results.filter(({ status }) => status === "rejected");
+  for (const { reason } of failures) console.error(`build: ${reason.message}`);
+  if (failures.length > 0) process.exit(1);
 }
-const failures = parts.filter(({ status }) => status === "rejected");
-for (const { reason } of failures) console.error(`build: ${reason.message}`);
-if (failures.length > 0) process.exit(1);
-writeFileSync(STAMP, `${started.toISOString()}\n`);
-utimesSync(STAMP, started, started);
+
+async function buildEverything() {
+  // Node.js keeps compiled code there, and never deletes that of an earlier build.
+  rmSync("dist/cache", { recursive: true, force: true });
+  mkdirSync("dist/cache", { recursive: true });
+  // Other tools also write to dist, so remove only these.
+  for (const own of [SCHEMA, "dist/describe", "dist/app", "dist/dashboard"]) {
+    rmSync(own, { recursive: true, force: true });
+  }
+
+  // The stamp has the time of the start, so that a file changed during the build is built next time.
+  const started = new Date();
+  copyLocales();
+  if (isForPi) for (const part of [page, bundle, describe]) await buildTogether(part);
+  else await buildTogether(describe, bundle, page);
+
+  writeFileSync(STAMP, `${started.toISOString()}\n`);
+  utimesSync(STAMP, started, started);
+}
+
+rmSync(STAMP, { force: true });
+if (process.argv.includes("--server-only")) {
+  copyLocales();
+  await buildTogether(describe, bundle);
+} else {
+  await buildEverything();
+}

@@ -5,7 +5,9 @@ import { basename } from "node:path";
 
 const FOR_CHECKS_AND_TESTS = [
   "@biomejs/biome",
+  "@prefresh/vite",
   "axe-core",
+  "c8",
   "knip",
   "playwright-core",
   "tsx",
