@@ -7,6 +7,7 @@ import { killAfter } from "./process-time.mjs";
 import { RESULTS } from "./reporter.mjs";
 
 const REPORTER = new URL("./reporter.mjs", import.meta.url).href;
+const LOAD_FILES = "scripts/testing/load-files.mjs";
 /** A process that a test left behind can keep the output open for ever. */
 const OUTPUT_MS_MAX = 2_000;
 /** The lines of output that explain why a process ended early. */
@@ -20,8 +21,8 @@ const LAST_LINES = 12;
  */
 export async function runJob({ name, files, niceness = 0 }, { flags, limitMs, print }) {
   const startedMs = performance.now();
-  const preloads = files.slice(0, -1).map((file) => `--import=./${file}`);
-  const args = [...flags, ...preloads, `--test-reporter=${REPORTER}`, files.at(-1)];
+  const program = files.length === 1 ? files : [LOAD_FILES, ...files];
+  const args = [...flags, `--test-reporter=${REPORTER}`, ...program];
   const child = spawn(process.execPath, args, {
     stdio: ["ignore", "pipe", "pipe"],
   });

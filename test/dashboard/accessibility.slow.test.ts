@@ -1,19 +1,13 @@
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
-import type { Browser } from "playwright-core";
-import { card, launch, openView, PHONE, skip, waitForText } from "./chromium.ts";
+import test from "node:test";
+import { card, openView, PHONE, skip, waitForText } from "./chromium.ts";
 import { fakeReport, serveReports } from "./fake-report.ts";
 import { serveKitchen, serveSixRooms } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
 /** More than the page has, to end the loop. */
 const FOCUS_STOPS_MAX = 60;
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 test("a phone shows a room's chart on the first screen", { skip }, async (context) => {
   const { port } = await serveSixRooms(context);

@@ -3,8 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import test, { after, before } from "node:test";
-import type { Browser } from "playwright-core";
+import test from "node:test";
 import { controlFeature } from "#office/control/feature";
 import { nodesFeature } from "#office/nodes/feature";
 import { overviewFeature } from "#office/overview/feature";
@@ -15,20 +14,15 @@ import { endingChange } from "#trust/members/changes";
 import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
 import { LiveReader, serve, trustEverybody } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
-import { card, launch, openView, screenshot, skip, waitForText } from "./chromium.ts";
+import { card, openView, screenshot, skip, waitForText } from "./chromium.ts";
 import { fakeReport, serveReports } from "./fake-report.ts";
 import { serveOffice } from "./layout/offices.ts";
 import { serveDashboard, serveKitchen, serveSixRooms, startOffice } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { openPage, staticDir } from "./six-rooms.ts";
 
 /** Without the views that are loaded on demand. */
 const FIRST_LOAD_BYTES_MAX = 120_000;
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 test("the page shows rooms, nodes and links, and loads nothing from other hosts", {
   skip,
@@ -316,7 +310,6 @@ test("a hostile page can't read, write, watch or frame the node", {
   }).listen(0, "127.0.0.1");
   context.after(() => hostile.close());
   await new Promise((resolve) => hostile.once("listening", resolve));
-  assert.ok(browser);
   const session = await browser.newContext();
   context.after(() => session.close());
   const page = await session.newPage();

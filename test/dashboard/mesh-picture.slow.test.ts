@@ -1,22 +1,17 @@
 import assert from "node:assert/strict";
-import test, { after, before, type TestContext } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import test, { type TestContext } from "node:test";
+import type { Page } from "playwright-core";
 import { fault } from "#base/problems/fault";
 import { alertsFeature } from "#office/alerts/feature";
 import { nodesFeature } from "#office/nodes/feature";
 import type { NodeView } from "#office/nodes/nodes";
 import { problemAt } from "#office/nodes/problems";
 import type { MemoryPi } from "../support/memory-office.ts";
-import { accessibilityIssues, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
+import { accessibilityIssues, PHONE, screenshot, skip, WALL } from "./chromium.ts";
 import { assignFloors, nodesIn } from "./large-office.ts";
 import { serveDashboard, startOffice } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 const ROOMS = ["open-space", "kitchen", "meeting-room", "lab", "hall", "library", "shop", "studio"];
 

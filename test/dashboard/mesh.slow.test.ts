@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
-import test, { after, before, type TestContext } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import test, { type TestContext } from "node:test";
+import type { Page } from "playwright-core";
 import { keyOfPassword } from "#api/client/passwords";
 import { DEMO_OWNER } from "#demo/schemas";
 import { deviceChange } from "#office/devices/changes";
@@ -15,19 +15,14 @@ import { freePorts } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
-import { card, launch, openView, screenshot, skip, WALL, waitForText } from "./chromium.ts";
+import { card, openView, screenshot, skip, WALL, waitForText } from "./chromium.ts";
+import { browser } from "./shared-browser.ts";
 import { signedIn } from "./sign-in.ts";
 
 /** Time for nodes to start, separate or reconnect on a busy machine. */
 const MEET_MS_MAX = 60_000;
 /** How many delays to measure. */
 const MEASUREMENTS = 15;
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 interface Demo {
   readonly urls: readonly string[];
@@ -125,7 +120,6 @@ async function measureDelays(
 test("the page works with a real mesh: a target, a split network, and a node that dies", {
   skip,
 }, async (context) => {
-  assert.ok(browser);
   const demo = await startDemo(context);
   const [home = "", second = "", third = ""] = demo.urls;
   const session = await browser.newContext({ viewport: WALL });

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
-import type { Browser } from "playwright-core";
+import test from "node:test";
 import { networkFeature } from "#office/network/feature";
 import type { HostDocument, SubnetDocument } from "#office/network/schemas";
 import type { RegistrationDocument } from "#office/people/schemas";
 import {
   accessibilityIssues,
   card,
-  launch,
   openView,
   PHONE,
   screenshot,
@@ -17,13 +15,8 @@ import {
 import { host } from "./fake-hosts.ts";
 import { macOf, servePeople } from "./people-office.ts";
 import { serveKitchen } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 const KNOWN = [
   host(1, { router: true, shared: true }),

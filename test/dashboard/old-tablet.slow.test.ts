@@ -1,17 +1,11 @@
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
-import type { Browser } from "playwright-core";
+import test from "node:test";
 import { historyFeature } from "#office/history/feature";
-import { launch, skip } from "./chromium.ts";
+import { skip } from "./chromium.ts";
 import { serveKitchen } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 
 const HOUR_MS = 3_600_000;
-
-let browser: Browser;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 test("a tablet of 2020 whose clock is two days ahead shows the same charts", {
   skip,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import test from "node:test";
+import type { Page } from "playwright-core";
 import { phoneChange } from "#office/people/changes";
 import { peopleFeature } from "#office/people/feature";
 import type { PersonDocument } from "#office/people/schemas";
@@ -9,7 +9,6 @@ import { until } from "../support/until.ts";
 import {
   accessibilityIssues,
   card,
-  launch,
   openView,
   PHONE,
   screenshot,
@@ -18,13 +17,8 @@ import {
 } from "./chromium.ts";
 import { macOf, privateMacOf, servePeople } from "./people-office.ts";
 import { serveKitchen } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import test, { after, before, type TestContext } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import test, { type TestContext } from "node:test";
+import type { Page } from "playwright-core";
 import { fault } from "#base/problems/fault";
 import type { ProblemAudience } from "#base/problems/order";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
@@ -14,7 +14,6 @@ import { node } from "../support/example-views.ts";
 import {
   accessibilityIssues,
   card,
-  launch,
   openView,
   PHONE,
   screenshot,
@@ -24,13 +23,8 @@ import {
 } from "./chromium.ts";
 import { roomProblem } from "./fake-problems.ts";
 import { serveKitchen, serveSixRooms } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 const FINE = "All rooms are fine";
 
@@ -48,7 +42,7 @@ const SHOWN = `new Promise((resolve) => setTimeout(resolve)).then(() => [
 async function openReader(context: TestContext, role: "administrator" | "use", path: string) {
   const { port } = await serveKitchen(context);
   const extraHTTPHeaders = role === "administrator" ? AS_ADMINISTRATOR : {};
-  const page = await (browser ?? assert.fail()).newPage({ viewport: WALL, extraHTTPHeaders });
+  const page = await browser.newPage({ viewport: WALL, extraHTTPHeaders });
   context.after(() => page.close());
 
   await page.addInitScript(KEEP_SOCKET);

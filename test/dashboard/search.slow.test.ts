@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import test, { after, before, type TestContext } from "node:test";
-import type { Browser } from "playwright-core";
+import test, { type TestContext } from "node:test";
 import { HICCUP_MS } from "#base/problems/problem-types";
 import { nodesFeature } from "#office/nodes/feature";
 import { phoneChange } from "#office/people/changes";
 import { roomChange } from "#office/rooms/changes";
-import { accessibilityIssues, launch, PHONE, screenshot, skip, waitForText } from "./chromium.ts";
+import { accessibilityIssues, PHONE, screenshot, skip, waitForText } from "./chromium.ts";
 import { assignFloors, nodesIn } from "./large-office.ts";
 import { macOf } from "./people-office.ts";
 import { serveDashboard, startOffice } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 
 const ROOMS = 300;
 const PEOPLE = ["Ana Sousa", "José Silva", "Zoë Ek"];
@@ -37,16 +37,9 @@ async function serveTallOffice(context: TestContext) {
   return { ...(await serveDashboard(context, pi)), measure };
 }
 
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
-
 test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   skip,
 }, async (context) => {
-  assert.ok(browser);
   const { port } = await serveTallOffice(context);
   const page = await browser.newPage();
   context.after(() => page.close());
@@ -85,7 +78,6 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
 test("a room has its newest value when somebody scrolls to it or opens it", {
   skip,
 }, async (context) => {
-  assert.ok(browser);
   const { port, measure, refresh } = await serveTallOffice(context);
   const page = await browser.newPage();
   context.after(() => page.close());

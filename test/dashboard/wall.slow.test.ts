@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
-import type { Browser, Page } from "playwright-core";
+import test from "node:test";
+import type { Page } from "playwright-core";
 import type { Clock } from "#base/time/time";
 import type { HistoryQuery } from "#office/history/charts";
 import { historyFeature } from "#office/history/feature";
@@ -8,8 +8,9 @@ import { serve, WAIT_MS_MAX } from "../support/api-harness.ts";
 import type { MemoryPi } from "../support/memory-office.ts";
 import { underLoad, until } from "../support/until.ts";
 import { LONG_NAME, startBookedOffice } from "./booked-office.ts";
-import { card, launch, PHONE, screenshot, skip, WALL } from "./chromium.ts";
+import { card, PHONE, screenshot, skip, WALL } from "./chromium.ts";
 import { serveDashboard, serveKitchen, startOffice } from "./served-office.ts";
+import { browser } from "./shared-browser.ts";
 import { staticDir } from "./six-rooms.ts";
 
 const MINUTE_MS = 60_000;
@@ -20,12 +21,6 @@ const GROWTH_BYTES_MAX = 2e6;
 const LINE_STEP_MS = 20 * MINUTE_MS;
 const FIRST_SKIP_MS = 2_000;
 const SCREENS = [WALL, { width: 1_920, height: 1_080 }];
-
-let browser: Browser | undefined;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 /** Measures in the meeting rooms 1 to `rooms`. By default, their temperatures differ. */
 function measureRooms(pi: MemoryPi, rooms: number, degrees?: number): void {
@@ -40,7 +35,6 @@ function measureRooms(pi: MemoryPi, rooms: number, degrees?: number): void {
 }
 
 async function open(viewport = WALL): Promise<Page> {
-  assert.ok(browser);
   const page = await browser.newPage({ viewport, locale: "en-GB", timezoneId: "Asia/Kathmandu" });
   page.setDefaultTimeout(WAIT_MS_MAX);
   return page;

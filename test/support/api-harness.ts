@@ -144,7 +144,12 @@ export function ask(port: number, path: string, how: Ask = {}): Promise<Reply> {
     const length: Record<string, string> = body === undefined ? {} : framed;
     const sent = request({ host, port, path, method, headers: { ...length, ...headers } });
     sent.setTimeout(WAIT_MS_MAX, () => sent.destroy(new Error("no answer in time")));
-    sent.on("error", reject);
+    sent.on("error", (error: NodeJS.ErrnoException) => {
+      // While a test computes, the server can close an idle connection without the client noticing.
+      const wasClosed = sent.reusedSocket && error.code === "ECONNRESET";
+      if (wasClosed) resolve(ask(port, path, how));
+      else reject(error);
+    });
     sent.on("response", (response) => {
       const chunks: Buffer[] = [];
       response.on("data", (chunk: Buffer) => chunks.push(chunk));

@@ -1,18 +1,12 @@
 // Two of the combinations in `matrix.long.test.ts`, and the proof that faults are found.
 
 import assert from "node:assert/strict";
-import test, { after, before } from "node:test";
-import type { Browser } from "playwright-core";
-import { launch, skip } from "../chromium.ts";
+import test from "node:test";
+import { skip } from "../chromium.ts";
 import { serveKitchen } from "../served-office.ts";
+import { browser } from "../shared-browser.ts";
 import { Inspector } from "./inspector.ts";
 import { type Combination, faultsOfAllPages, nameOf, SCREENS } from "./tour.ts";
-
-let browser: Browser;
-before(async () => {
-  if (skip === false) browser = await launch();
-});
-after(() => browser?.close());
 
 const NARROW = "width: 3rem; white-space: nowrap";
 const SHORTENED = `${NARROW}; overflow: hidden; text-overflow: ellipsis`;

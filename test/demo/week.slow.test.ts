@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import test from "node:test";
+import test, { afterEach } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "#demo/habits";
 import { DemoRoom, OfficeDay } from "#demo/office-day";
@@ -9,6 +9,10 @@ import { discomfortOf, limitsOf } from "#office/thermostats/comfort";
 /** Lisbon changes its clocks in the week of these tests. */
 const ZONES = ["UTC", "Europe/Lisbon", "America/Los_Angeles", "Asia/Kathmandu", "Pacific/Auckland"];
 const STEP_MS = 10 * MINUTE_MS;
+
+// These tests change the time zone of their process.
+const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+afterEach(() => Object.assign(process.env, { TZ: timeZone }));
 
 function weekIn(zone: string, stepMs: number): readonly Date[] {
   process.env.TZ = zone;
