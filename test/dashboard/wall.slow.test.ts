@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import test from "node:test";
+import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import type { Clock } from "#base/time/time";
 import type { HistoryQuery } from "#office/history/charts";
@@ -34,8 +34,9 @@ function measureRooms(pi: MemoryPi, rooms: number, degrees?: number): void {
   }
 }
 
-async function open(viewport = WALL): Promise<Page> {
+async function open(context: TestContext, viewport = WALL): Promise<Page> {
   const page = await browser.newPage({ viewport, locale: "en-GB", timezoneId: "Asia/Kathmandu" });
+  context.after(() => page.close());
   page.setDefaultTimeout(WAIT_MS_MAX);
   return page;
 }
@@ -61,7 +62,7 @@ test("the wall page shows 5 and 300 rooms without scrolling or cut texts", {
   for (const rooms of [1, 5, 8, 300]) {
     measureRooms(pi, rooms);
     for (const viewport of SCREENS) {
-      const page = await open(viewport);
+      const page = await open(context, viewport);
       await page.goto(`http://127.0.0.1:${port}/wall`);
       await page.locator(".wall-tile").first().waitFor();
       assert.deepEqual(await page.evaluate(CUT_OFF), [], `${rooms} rooms, ${viewport.width} px`);
@@ -74,8 +75,7 @@ test("the wall page shows 5 and 300 rooms without scrolling or cut texts", {
 test("a tile says that its room is too cold", { skip }, async (context) => {
   const { port, pi } = await serveKitchen(context);
   pi.measure(17.6, { room: "workshop", sensor: "workshop" });
-  const page = await open();
-  context.after(() => page.close());
+  const page = await open(context);
   await page.goto(`http://127.0.0.1:${port}/wall`);
   await page.locator(".wall-tile", { hasText: "Workshop" }).getByText("too cold").waitFor();
   await screenshot(page, "wall-cold");
@@ -104,7 +104,7 @@ test("after two days, the wall page shows current values and lines and uses no m
   });
   let server = await serve(context, { pi, staticDir, clock });
   const { port } = server;
-  const page = await open();
+  const page = await open(context);
   const errors: string[] = [];
   page.on("pageerror", ({ message }) => errors.push(message));
   await page.clock.install();
@@ -172,8 +172,7 @@ test("a wall reloads by itself if a file did not come, and after an update", {
   skip,
 }, async (context) => {
   const { port } = await serveKitchen(context);
-  const page = await open();
-  context.after(() => page.close());
+  const page = await open(context);
   let files: readonly string[] = [];
   await page.route("**/files.json", (route) => route.fulfill({ json: files }));
   await page.route("**/assets/wall-view-*", (route) => route.abort());
@@ -233,7 +232,7 @@ test("a door sign shows each state on phones and tablets, and none without a Pi"
   skip,
 }, async (context) => {
   const { port, stop } = await serveDashboard(context, await startBookedOffice(context));
-  const page = await open();
+  const page = await open(context);
   await page.clock.setFixedTime(Date.UTC(2001, 0, 1));
   await page.addInitScript("navigator.wakeLock.request = async (type) => (window.awake = type)");
   const text = async () =>
@@ -272,7 +271,7 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   skip,
 }, async (context) => {
   const { port } = await serveDashboard(context, await startBookedOffice(context));
-  const page = await open();
+  const page = await open(context);
   await page.goto(`http://127.0.0.1:${port}/#/plan`);
   await page.getByRole("button", { name: "Floor 3" }).click();
   await page.locator(".pin", { hasText: "Only motion" }).waitFor();
@@ -319,7 +318,7 @@ for (const [path, text] of [
     pi.office.urlsOf = (one) => [`http://127.0.0.1:${(one === pi ? first : second).port}`];
     await pi.office.run(20_000);
 
-    const page = await open();
+    const page = await open(context);
     await page.clock.install();
     const whole = `${path}&language=pt&theme=dark`;
     await page.goto(`http://127.0.0.1:${first.port}${whole}`);

@@ -193,7 +193,7 @@ test("a neighbour's day is only taken if it is valid, and this Pi has no minutes
   const { days } = pi.use(historyFeature);
   const untilMs = Date.UTC(2026, 0, 6);
   const dayWith = (runs: unknown) => {
-    const rooms = [["lab", { runs, wh: [], terms: "" }]];
+    const rooms = [["lab", { runs, wh: [], temperatures: [], terms: "" }]];
     return JSON.stringify({ untilMs, qualities: [["a", 3]], rooms, isSettled: true });
   };
   const heating = dayWith([[60, 8 | (1 << 12)]]);
