@@ -3,6 +3,7 @@
 //   x.slow.test.ts   starts processes or a browser, or computes for long; "npm run test:all" adds it
 //   x.long.test.ts   takes many minutes; only "--long" runs it
 // "npm test -- office/rooms api" runs the quick and slow tests with one of these words in their path.
+// "--slow" runs only the slow tests.
 // The folders of test/system that SEPARATE names each need their name as an option.
 // "--verbose" prints every test, and the time of each file.
 // Failures are repeated at the end, and added to the file that FAILURES_FILE names.
@@ -46,8 +47,10 @@ const V8_FLAGS = [
 const args = process.argv.slice(2).filter((arg) => arg !== "--verbose");
 const suite = args.find((arg) => arg.startsWith("--"))?.slice(2);
 const isSeparate = SEPARATE.includes(suite);
-if (suite !== undefined && suite !== "all" && !isSeparate) {
-  console.error(`Unknown option "--${suite}". Use --verbose, --all, --${SEPARATE.join(" or --")}.`);
+const isFullRun = suite === "all" || suite === "slow";
+if (suite !== undefined && !isFullRun && !isSeparate) {
+  const options = ["verbose", "all", "slow", ...SEPARATE].map((name) => `--${name}`);
+  console.error(`Unknown option "--${suite}". Use one of these: ${options.join(", ")}.`);
   process.exit(2);
 }
 const isVerbose = isSeparate || process.argv.includes("--verbose");
@@ -59,7 +62,7 @@ function suiteOf(path) {
   return folder ?? /\.(slow|long)\.test\.ts$/.exec(path)?.[1] ?? "quick";
 }
 const everyday = suite === "all" || words.length > 0 ? ["quick", "slow"] : ["quick"];
-const suites = isSeparate ? [suite] : everyday;
+const suites = isSeparate || suite === "slow" ? [suite] : everyday;
 const files = readdirSync("test", { recursive: true })
   .map((path) => `test/${path}`)
   .filter((path) => path.endsWith(".test.ts") && suites.includes(suiteOf(path)))
@@ -71,7 +74,7 @@ if (files.length === 0) {
 }
 
 // How many random meshes to simulate, and how many random inputs to send to each parser.
-if (suite === "all") {
+if (isFullRun) {
   process.env.SWARM_SEEDS ??= "2";
   process.env.FUZZ_INPUTS ??= "700";
 }
@@ -130,7 +133,7 @@ console.log(`Running ${files.length} test files with Node.js ${process.versions.
 if (isSeparate) for (const job of jobs) await run(job);
 else await schedule(jobs, run);
 
-if (isVerbose || suite === "all") printTimes();
+if (isVerbose || isFullRun) printTimes();
 
 const failed = finished.flatMap((job) => job.failed);
 const skipped = finished.flatMap((job) => job.skipped);
