@@ -76,6 +76,8 @@ async function startVite(target) {
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     customLogger: loggerWithoutProxyErrors(),
     server: {
+      // By default, Vite would let pages on other ports of localhost read the API.
+      cors: false,
       // The proxy keeps the browser's Host and Origin headers. So the Pi sees a page and its API
       // at one address on this machine, and applies its usual checks.
       proxy: { [API_PATHS]: { target, ws: true } },
@@ -123,7 +125,7 @@ async function restartDemo() {
 
   demo = startDemo(["--port", new URL(office.dashboard).port]);
   const isRunning = (await demo.ready) !== undefined;
-  if (isRunning) console.log("The demo is running again.");
+  if (isRunning) console.log("The demo is running again. If you were signed in, sign in again.");
   else if (!stopping.signal.aborted) console.error("The demo failed. Fix the error above.");
 }
 

@@ -89,6 +89,7 @@ process.env.LC_ALL = "C.UTF-8";
 const flags = [
   "--import=tsx",
   ...(isSeparate ? [] : V8_FLAGS),
+  ...(process.env.NODE_V8_COVERAGE ? ["--import=./scripts/testing/own-coverage.mjs"] : []),
   // Property tests use the same random values in each run. Only the long tests try new ones.
   ...(suite === "long" ? [] : ["--import=./test/support/fixed-seed.ts"]),
 ];
