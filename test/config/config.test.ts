@@ -120,9 +120,10 @@ test("a pipe is read like a file, and a silent one does not hang", async () => {
   execFileSync("mkfifo", [pipe]);
   const around = { ...AROUND, cwd: folder, explicitPath: pipe };
   const writer = spawn("sh", ["-c", `echo 'node: { name: piped }' > ${pipe}`]);
+  const written = once(writer, "exit");
   const loaded = await loadConfig(around);
   assert.equal(loaded.ok && loaded.value.config.node.name, "piped");
-  await once(writer, "exit");
+  await written;
   const silent = await loadConfig(around);
   assert.match(silent.ok ? "" : silent.error.join(), /a pipe into which nothing is written/);
   rmSync(folder, { recursive: true });
