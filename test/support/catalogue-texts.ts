@@ -18,7 +18,7 @@ function entriesOf(group: object, prefix: string): [string, string][] {
   );
 }
 
-/** What a test expects in the placeholders of a text. Strings and numbers must match exactly. */
+/** The expected values of the placeholders in a text. Strings and numbers must match exactly. */
 export type ExpectedFigures = Readonly<Record<string, string | number | RegExp>>;
 
 /**
