@@ -34,6 +34,12 @@ const CUT_OFF_FAILURES = 5;
  * before its first alert can be due, so Pis that start together agree on the announcer by then.
  */
 const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
+/**
+ * A node waits this long before its first message to a destination. Nodes learn of a new destination
+ * at nearly the same time, and at first each one believes that only it can send there. The wait
+ * lets them hear from each other, and lets a node that is already sending record its message.
+ */
+const NEW_DESTINATION_MS = 3 * SECOND_MS;
 const TEST_TEXT = "This is a test from Watercooler. Its messages will arrive here.";
 
 /** The types of messages for a destination, and how often to look for each. */
@@ -72,6 +78,8 @@ interface Destination {
   readonly jobs: readonly Job[];
   readonly attempts: Attempts;
   isUsed: boolean;
+  /** When this node learned the destination's id. A chat only has an id after signing in. */
+  knownSinceMs?: Millis;
   /** Times of the announcements in the last minute. */
   readonly sentMs: Millis[];
 }
@@ -146,6 +154,10 @@ export class Announcer implements Service {
 
   private update(): void {
     const { records, readiness, clock } = this.context;
+    for (const to of this.all) {
+      if (to.notifier.id() !== undefined) to.knownSinceMs ??= clock.monotonicMs();
+    }
+
     if (!readiness.isReady()) return;
     this.problems = undefined;
     const keys: string[] = [];
@@ -191,6 +203,7 @@ export class Announcer implements Service {
     const { sentMs } = to;
     while ((sentMs[0] ?? nowMs) < nowMs - MINUTE_MS) sentMs.shift();
     if (pending.state !== "waiting" || pending.nextMs > nowMs) return;
+    if (nowMs - (to.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
     const isCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
     if (isCutOff && this.context.services.nodes.isInSmallerPart()) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;

@@ -4,7 +4,9 @@ import type { Delivery } from "#integrations/delivery";
 import { announcedTable, answeredTable } from "#integrations/tables";
 import type { Advised } from "#office/control/advice";
 import type { MemoryOffice } from "../support/memory-office.ts";
+import { until } from "../support/until.ts";
 import { meshOf, type Node } from "./chat-office.ts";
+import { HttpSink } from "./integrations-sinks.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -35,6 +37,28 @@ test("a new node first receives the state of the mesh, then announces", async (c
   await mesh.office.run(4_000);
   assert.equal(mesh.sent.length, 1);
 });
+
+for (const gapMs of [500, 1_000, 3_000]) {
+  test(`nodes that sign in to a chat ${gapMs} ms apart announce current advice once`, async (context) => {
+    const mesh = await meshOf(context, 3);
+    for (const node of mesh.nodes) {
+      node.isSignedIn = false;
+      node.confirmation = () => new Promise((done) => node.pi.context.timers.set(800, done));
+    }
+    mesh.advised = [HOT];
+    await mesh.office.run(MINUTE_MS);
+
+    // The lowest id is preferred, so in this order each node takes over from the one before.
+    const highestFirst = mesh.nodes.toSorted((a, b) => (a.pi.host.id < b.pi.host.id ? 1 : -1));
+    for (const node of highestFirst) {
+      node.isSignedIn = true;
+      await mesh.office.run(gapMs);
+    }
+
+    await mesh.office.run(MINUTE_MS);
+    assert.deepEqual(mesh.texts, ["Kitchen: Hot."]);
+  });
+}
 
 test("after a crash during an announcement, another node sends it once", async (context) => {
   const mesh = await meshOf(context, 4);
@@ -112,6 +136,25 @@ test("if all nodes fail, they keep trying, and announce once when it works", asy
   for (const node of mesh.nodes) node.sends = [];
   await mesh.office.run(15 * MINUTE_MS);
   assert.equal(mesh.sent.length, 1);
+});
+
+test("a second attempt to call a webhook has the same idempotency key", async (context) => {
+  const sink = new HttpSink();
+  const url = `${await sink.start()}/hook`;
+  context.after(() => sink.stop());
+  sink.busy.add("/hook");
+
+  const mesh = await meshOf(context, 1);
+  await mesh.office.pis[0]?.setOffice({ announce: [{ to: "webhook", url, gets: ["advice"] }] });
+  mesh.advised = [HOT];
+  await until("the second attempt", async () => {
+    await mesh.office.run(1_000);
+    return sink.calls.length >= 2;
+  });
+
+  const [first, second] = sink.calls.map(({ headers }) => headers["idempotency-key"]);
+  assert.ok(first);
+  assert.equal(second, first);
 });
 
 test("advice ends only when all rules with its text are over", async (context) => {

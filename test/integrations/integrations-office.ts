@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
+import { messageOf } from "#base/time/deadline";
 import type { ConnectionDocument } from "#integrations/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
 import { threeRooms } from "../support/three-rooms.ts";
@@ -13,6 +14,8 @@ import { type Called, HttpSink, MqttSink } from "./integrations-sinks.ts";
 export const HOT = "Turn the AC on.";
 export const SECRET = "much hidden";
 export const HOOK = "/hook?key=hidden";
+/** Enough for a request that times out and is repeated. A busy machine gets more time. */
+const ANNOUNCED_MS_MAX = 30_000;
 /** In /proc/net/tcp. */
 const ESTABLISHED = "01";
 
@@ -73,16 +76,33 @@ export class IntegrationsOffice {
     return this.http.calls.filter((one) => one.path === path);
   }
 
-  /** The number of accepted announcements for each destination. */
-  heard(): readonly number[] {
+  /** The number of accepted announcements for each destination that follows the kitchen. */
+  heard() {
     const { slack, mattermost, broker } = this;
-    return [
-      this.called(HOOK).filter(({ status }) => status === 200).length,
-      this.called("/topic").length,
-      broker.published.length,
-      slack.posts.filter(({ channel }) => channel === "#office").length,
-      mattermost.posts.filter(({ message }) => message === `Kitchen: ${HOT}`).length,
-    ];
+    return {
+      webhook: this.called(HOOK).filter(({ status }) => status === 200).length,
+      ntfy: this.called("/topic").length,
+      mqtt: broker.published.length,
+      slack: slack.posts.filter(({ channel }) => channel === "#office").length,
+      mattermost: mattermost.posts.filter(({ message }) => message === `Kitchen: ${HOT}`).length,
+    };
+  }
+
+  /** Waits until every node lists this many current announcements, over all destinations. */
+  async recorded(count: number): Promise<void> {
+    let counts: readonly (number | undefined)[] = [];
+    const isRecorded = async () => {
+      counts = await Promise.all(this.nodes.map(currentAnnouncements));
+      return counts.every((one) => one === count);
+    };
+
+    try {
+      await until(`all nodes list ${count} announcements`, isRecorded, ANNOUNCED_MS_MAX);
+    } catch (error) {
+      const found = JSON.stringify({ listed: counts, received: this.heard() });
+      const logs = this.nodes.map(({ plan, log }) => `${plan.name}:\n${log}`);
+      assert.fail([messageOf(error), found, ...logs].join("\n"));
+    }
   }
 
   /** The process that has a connection of this machine from a port. */
@@ -115,10 +135,18 @@ export class IntegrationsOffice {
         { to: "mqtt", url: mqtt, username: "pi", password: "good" },
         { to: "slack" },
         { to: "mattermost" },
-      ],
+        // In a slow run, alerts would become due and arrive among the advice.
+      ].map((destination) => ({ ...destination, gets: ["advice"] })),
       advice: [{ kind: "temperature", above: 24, hysteresis: 0.5, say: HOT }],
     };
   }
+}
+
+/** Returns undefined if the node does not answer. */
+async function currentAnnouncements(node: NodeProcess): Promise<number | undefined> {
+  const connections = await node.get<ConnectionDocument[]>("/v1/connections");
+  const counts = connections?.map(({ detail }) => Number(/(\d+) current/.exec(detail)?.[1] ?? 0));
+  return counts?.reduce((sum, count) => sum + count, 0);
 }
 
 function linkOf(path: string): string {

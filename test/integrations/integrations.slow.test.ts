@@ -1,8 +1,11 @@
+// Messages are delivered at least once: a node that stalls for some seconds can miss a confirmation,
+// or be replaced by another node while it sends. Real processes can stall at any time, so this file
+// does not count duplicates. `integrations-mesh.slow.test.ts` does that on virtual time.
+
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import test, { type TestContext } from "node:test";
-import { isDeepStrictEqual } from "node:util";
 import { en } from "../office/ask/answer-patterns.ts";
 import { until } from "../support/until.ts";
 import { FakeMattermost } from "./chat-mattermost.ts";
@@ -13,57 +16,55 @@ const MAC = "3c:22:fb:01:02:03";
 /** The pause that a service asks for. */
 const WAIT_S = 2;
 
+/** Each step continues with the office that the step before has left. */
+const STEPS = {
+  "advice is announced everywhere, and again for its next episode": announced,
+  "each question gets an answer, in its thread and without names": answered,
+  "invalid messages, a refresh and requested pauses do no harm": disturbed,
+  "nodes reconnect to a service that was offline": away,
+  "after kill -9 before the answer, another node answers": killed,
+  "a refused token is logged once, and the node continues": refused,
+};
+
 test("three nodes share the integrations, also during failures", async (context: TestContext) => {
   const office = await IntegrationsOffice.start(context);
-  await context.test("advice is announced once everywhere, and again for its next episode", () =>
-    announced(office),
-  );
-  await context.test("each question gets one answer, in its thread and without names", () =>
-    answered(office),
-  );
-  await context.test("invalid messages, a refresh and requested pauses do no harm", () =>
-    disturbed(office),
-  );
-  await context.test("nodes reconnect to a service that was offline", () => away(office));
-  await context.test("after kill -9 before the answer, another node answers", () => killed(office));
-  await context.test("a refused token is logged once, and the node continues", () =>
-    refused(office),
-  );
-  const { slack, mattermost, broker } = office;
-  const tries = office.called(HOOK).length + office.called("/topic").length;
-  assert.equal(tries, 5, "repeated without a change");
-  assert.equal(office.called("/other").length, 0);
-  assert.equal(broker.published.length, 2);
-  for (const posts of [slack.posts, mattermost.posts]) {
-    const texts = posts.map((post) => ("text" in post ? post.text : post.message));
-    assert.equal(
-      texts.filter((text) => /warmest room is kitchen|has been offline/.test(text)).length,
-      1,
-    );
-    assert.equal(texts.filter((text) => /humidity/.test(text)).length, 1);
+  let skip: string | false = false;
+  for (const [name, step] of Object.entries(STEPS)) {
+    await context.test(name, { skip }, async () => {
+      skip = "an earlier step has failed";
+      await step(office);
+      skip = false;
+    });
   }
 });
 
+/** Makes the kitchen too warm, and checks that every destination receives a new announcement. */
+async function announceEpisode(office: IntegrationsOffice, degrees: number): Promise<void> {
+  const before = Object.values(office.heard());
+  await office.kitchenIs(degrees);
+  await office.recorded(before.length);
+
+  const heard = office.heard();
+  assert.ok(
+    Object.values(heard).every((count, at) => count > (before[at] ?? 0)),
+    `a destination got nothing new: the counts were ${before}, and are ${JSON.stringify(heard)}`,
+  );
+}
+
 async function announced(office: IntegrationsOffice): Promise<void> {
   const { http, nodes, broker } = office;
-  const announcedAll = (times: number) =>
-    until(`all destinations got ${times} announcements`, async () =>
-      isDeepStrictEqual(office.heard(), Array(5).fill(times)),
-    );
   http.busy.add(HOOK);
-  await office.kitchenIs(26);
-  await announcedAll(1);
+  await announceEpisode(office, 26);
+
   await office.kitchenIs(23.4);
-  await until("the announcement is over", async () => {
-    const all = await Promise.all(nodes.map((node) => node.text("/v1/connections")));
-    return all.every((text) => / 0 current/.test(text) && !/[1-9]\d* current/.test(text));
-  });
-  await office.kitchenIs(25.5);
-  await announcedAll(2);
+  await office.recorded(0);
+  await announceEpisode(office, 25.5);
+  assert.deepEqual(office.called("/other"), []);
+
   const hooks = office.called(HOOK);
   const keys = hooks.map(({ headers }) => headers["idempotency-key"]);
-  assert.deepEqual(keys, [keys[0], keys[0], keys[2]], "the second attempt has the same key");
-  assert.notEqual(keys[0], keys[2]);
+  assert.equal(hooks[0]?.status, 503);
+  assert.notEqual(keys[0], keys.at(-1), "each episode has its own key");
   for (const { headers, body } of hooks) {
     const hmac = createHmac("sha256", SECRET).update(body).digest("hex");
     assert.equal(headers["x-watercooler-signature-256"], `sha256=${hmac}`);
@@ -78,36 +79,48 @@ async function announced(office: IntegrationsOffice): Promise<void> {
   assert.equal(broker.published[0]?.topic, "watercooler/announcements/kitchen");
 }
 
-async function answered({ slack, mattermost, nodes }: IntegrationsOffice): Promise<void> {
+async function answered(office: IntegrationsOffice): Promise<void> {
+  const { slack, mattermost, nodes } = office;
   const [first] = nodes;
   assert.equal(await first?.write("PUT", `/v1/people/Ana/devices/${MAC}`), 204);
   await until("all nodes know Ana", async () => {
     const people = await Promise.all(nodes.map((node) => node.text("/v1/people")));
     return people.every((text) => text.includes("Ana"));
   });
-  slack.posts.length = 0;
-  mattermost.posts.length = 0;
+
+  // The answer would mention the age of an old reading.
+  await office.kitchenIs(25.6);
   const ts = slack.mention("kitchen temp");
   const id = mattermost.write("@watercooler kitchen temp");
   mattermost.write("kitchen temp, without a mention");
   mattermost.write("@watercoolers kitchen temp");
   mattermost.write("@watercooler kitchen temp", "channel", "bot1");
-  await until("answers", async () => slack.posts.length > 0 && mattermost.posts.length > 0);
-  const said = /^Kitchen: 25\.5 degrees\. Turn the AC on\.$/;
-  const [post] = slack.posts;
-  assert.match(post?.text ?? "", said);
-  assert.deepEqual([post?.thread, post?.form.get("parse")], [ts, "none"]);
-  assert.match(mattermost.posts[0]?.message ?? "", said);
-  const { root_id, channel_id } = mattermost.posts[0] ?? {};
-  assert.deepEqual([root_id, channel_id], [id, "town"]);
+
+  const inSlack = (thread: string) => slack.posts.find((post) => post.thread === thread);
+  const inMattermost = () => mattermost.posts.find(({ root_id }) => root_id === id);
+  await until("answers in both threads", () => Boolean(inSlack(ts) && inMattermost()));
+
+  const said = /^Kitchen: 25\.6 degrees\. Turn the AC on\.$/;
+  assert.match(inSlack(ts)?.text ?? "", said);
+  assert.equal(inSlack(ts)?.form.get("parse"), "none");
+  assert.match(inMattermost()?.message ?? "", said);
+  assert.equal(inMattermost()?.channel_id, "town");
+
   slack.direct("who's in?");
   mattermost.write("set the kitchen to 21", "direct");
-  slack.mention("where is &lt;@ana&gt; <!channel>");
-  await until("more", async () => slack.posts.length > 2 && mattermost.posts.length > 1);
-  const texts = slack.posts.map(({ text }) => text);
-  assert.equal(texts.filter((text) => en("peopleWithheld").test(text)).length, 2);
-  assert.doesNotMatch(texts.join(), /Ana|@\w|<[!@]/);
-  assert.match(mattermost.posts[1]?.message ?? "", /watercooler target kitchen temperature 21/);
+  const where = slack.mention("where is &lt;@ana&gt; <!channel>");
+  const slackDirect = () => slack.posts.find(({ channel }) => channel === "D1");
+  const mattermostDirect = () => mattermost.posts.find((post) => post.channel_id === "direct1");
+  await until("more answers", () => Boolean(slackDirect() && inSlack(where) && mattermostDirect()));
+
+  assert.match(slackDirect()?.text ?? "", en("peopleWithheld"));
+  assert.match(inSlack(where)?.text ?? "", en("peopleWithheld"));
+  assert.doesNotMatch(slack.posts.map(({ text }) => text).join(), /Ana|@\w|<[!@]/);
+  assert.match(mattermostDirect()?.message ?? "", /watercooler target kitchen temperature 21/);
+
+  const threads = new Set(mattermost.posts.flatMap(({ root_id }) => root_id || []));
+  assert.deepEqual([...threads], [id], "only the post that mentions the bot gets an answer");
+
   const rooms = (await first?.text("/v1/rooms/kitchen")) ?? "";
   assert.match(rooms, /"targets":\{\}/, "a chat can't set a target");
 }
@@ -151,8 +164,6 @@ async function away(office: IntegrationsOffice): Promise<void> {
   await office.chatFails("mattermost", /connection refused/);
   office.slack = await FakeSlack.start(slack.port);
   office.mattermost = await FakeMattermost.start(mattermost.port);
-  office.slack.posts.push(...slack.posts);
-  office.mattermost.posts.push(...mattermost.posts);
   await office.connected();
 }
 

@@ -11,6 +11,10 @@ export class StandInService implements ChatService {
   sends: Outcome[] = [];
   /** The same for answers. */
   answers: Outcome[] = [];
+  /** A real chat only knows its id after it has signed in. */
+  isSignedIn = true;
+  /** Replace it to delay the chat's confirmation of a message that has already arrived. */
+  confirmation = async (): Promise<void> => {};
   private receive: (question: ChatQuestion) => void = () => {};
 
   /** `delivered` is told of each message that arrives. */
@@ -22,8 +26,8 @@ export class StandInService implements ChatService {
     this.receive({ message, text: message, channel: "town", receivedBy, done: () => {} });
   }
 
-  id(): string {
-    return "b".repeat(32);
+  id(): string | undefined {
+    return this.isSignedIn ? "b".repeat(32) : undefined;
   }
 
   isFailing(): boolean {
@@ -43,6 +47,7 @@ export class StandInService implements ChatService {
     const outcome = (isAnswer ? this.answers : this.sends).shift() ?? DELIVERED;
     if (outcome === "hangs") return new Promise(() => {});
     if (outcome.outcome === "delivered") this.delivered(isAnswer ? "answer" : "announcement", text);
+    await this.confirmation();
     return outcome;
   }
 }
