@@ -11,6 +11,7 @@ import { markAsRoot } from "./auth/authorize.ts";
 import { ApiApp } from "./http/app.ts";
 import { OwnNamesReader } from "./http/own-names.ts";
 import { ownerSocket } from "./http/owner-socket.ts";
+import { handleInTurn } from "./http/pipelining.ts";
 import { closeWithProblem } from "./http/problems.ts";
 import type { Live } from "./live/live.ts";
 import type { ApiOptions, HttpsListener } from "./options.ts";
@@ -250,7 +251,7 @@ function attach(server: Server, { fastify }: ApiApp): void {
     response.on("timeout", () => {
       if (response.headersSent || !request.complete) request.socket.destroy();
     });
-    fastify.routing(request, response);
+    handleInTurn(request, response, () => fastify.routing(request, response));
   });
   server.on("upgrade", (request, socket, head) => {
     // Node.js no longer watches this connection. An open WebSocket turns the timeout off.

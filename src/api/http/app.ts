@@ -13,7 +13,7 @@ import { LIVE_SOCKET_OPTIONS, Live } from "../live/live.ts";
 import { apiOperations, LIVE_PATH, type RunningApi } from "../operations.ts";
 import type { ApiOptions } from "../options.ts";
 import { keepBodiesRaw } from "./body.ts";
-import { checkHost, checkRate, checkTarget, waitForTurn } from "./checks.ts";
+import { checkHost, checkRate, checkTarget } from "./checks.ts";
 import { addCrossOriginRules, type OfficeNames } from "./cross-origin.ts";
 import { callerOf, operationRoute } from "./operation-route.ts";
 import type { OwnNamesReader } from "./own-names.ts";
@@ -75,7 +75,6 @@ export class ApiApp implements RunningApi {
       // Fastify would first read the body, and complain about that.
       if (request.is404) refuseUnknownRoute(request, reply);
     });
-    fastify.addHook("onRequest", waitForTurn);
     fastify.addHook("onResponse", async (request, reply) => {
       this.count(request.routeOptions.config.operationPath ?? "none", reply.statusCode);
     });

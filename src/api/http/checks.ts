@@ -1,16 +1,11 @@
 // The checks that every request passes, whatever its path.
-import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { canonicalAddress } from "#base/ip";
-import { oncePer } from "#base/once-per";
 import { Refused } from "#feature/operation";
 import type { AddressLimits } from "../auth/address-limits.ts";
 import { addressToCount, isOwnHost, parseHost } from "../auth/origin-check.ts";
 import { LIVE_PATH } from "../operations.ts";
 import type { OwnNames } from "./own-names.ts";
-
-/** Requests that a client may send ahead on one connection. Browsers send none. */
-const PIPELINED_MAX = 256;
 
 const UNKNOWN_HOST =
   "unknown host name: open the page at a Pi's IP address. There, an administrator can add this " +
@@ -45,26 +40,4 @@ export function checkTarget(request: FastifyRequest): void {
   if (request.ws && request.routeOptions.url !== LIVE_PATH) {
     throw new Refused(404, `the WebSocket is at ${LIVE_PATH}`);
   }
-}
-
-const queueOf = oncePer((_socket: Socket) => ({ length: 0 }));
-
-/**
- * Holds a request until the earlier ones of its connection are answered. Otherwise a client that
- * reads nothing could keep thousands of files and compressors open.
- */
-export function waitForTurn(request: FastifyRequest, reply: FastifyReply, done: () => void): void {
-  if (reply.raw.socket !== null) {
-    done();
-    return;
-  }
-
-  const queue = queueOf(request.socket);
-  queue.length += 1;
-  if (queue.length > PIPELINED_MAX) request.socket.destroy();
-  reply.raw.once("socket", () => {
-    queue.length -= 1;
-    // Node.js is still handing the connection over.
-    queueMicrotask(done);
-  });
 }
