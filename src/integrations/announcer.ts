@@ -35,9 +35,10 @@ const CUT_OFF_FAILURES = 5;
  */
 const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
 /**
- * A node waits this long before its first message to a destination. Nodes learn of a new destination
- * at nearly the same time, and at first each one believes that only it can send there. The wait
- * lets them hear from each other, and lets a node that is already sending record its message.
+ * A node waits this long before its first message to a destination. Nodes learn of a new
+ * destination at nearly the same time, and at first each one believes that only it can send there.
+ * The wait lets them hear from each other, and lets a node that is already sending record its
+ * message.
  */
 const NEW_DESTINATION_MS = 3 * SECOND_MS;
 const TEST_TEXT = "This is a test from Watercooler. Its messages will arrive here.";
