@@ -6,7 +6,7 @@ import { MINUTE_MS, type Millis } from "#base/time/time";
 import { newDeviceId } from "#office/devices/changes";
 import { freshMs } from "#office/devices/stored-readings";
 import { HOLD_MS_MAX } from "#office/history/readings";
-import { valueOfVotes } from "#office/rooms/room-rule";
+import { combinedValue } from "#office/rooms/room-rule";
 import type { RecordedRow } from "./rows.ts";
 
 /** This share of a sensor's pauses is at most its usual one. The others may be gaps. */
@@ -60,8 +60,8 @@ export function tracksOf(rows: readonly RecordedRow[]): readonly Track[] {
 /** Sorts points by time. Those of the same time are combined like the sensors of a room. */
 export function inOrder(kind: Kind, points: readonly TrackPoint[]): readonly TrackPoint[] {
   const combined = [...groupBy(points, ({ atMs }) => atMs)].map(([atMs, same]) => {
-    const votes = same.map((point) => [point]);
-    return { atMs, value: valueOfVotes(kind, votes, ({ value }) => value) };
+    const groups = same.map((point) => [point]);
+    return { atMs, value: combinedValue(kind, groups, ({ value }) => value) };
   });
   return combined.sort((one, other) => one.atMs - other.atMs);
 }

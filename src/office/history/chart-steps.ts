@@ -5,7 +5,7 @@ import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import { freshMs } from "../devices/stored-readings.ts";
-import { type RoomRule, valueOfVotes, votesOf } from "../rooms/room-rule.ts";
+import { combinedValue, countingGroups, type RoomRule } from "../rooms/room-rule.ts";
 import { type Bucket, toSteps } from "./storage/bucket.ts";
 import type { PackedBuckets } from "./storage/packed-buckets.ts";
 
@@ -83,20 +83,20 @@ export class ChartSteps {
 
     const values = new Float64Array(stepCount(this.axis)).fill(Number.NaN);
     let counting: readonly SteppedLine[] = [];
-    let votes: readonly (readonly { readonly all: Float64Array }[])[] = [];
+    let groups: readonly (readonly { readonly all: Float64Array }[])[] = [];
     let at = 0;
     const valueAt = ({ all }: { readonly all: Float64Array }) => all[at] ?? Number.NaN;
 
     for (; at < values.length; at++) {
       const now = this.countingAt(at);
       if (now.length === 0) continue;
-      // The votes depend only on which sensors count, and that seldom changes.
+      // The groups depend only on which sensors count, and that seldom changes.
       if (now !== counting && !areSame(now, counting)) {
         counting = now;
         const sensors = now.map((line) => ({ ...line, value: 0, all: line.figures[figure] }));
-        votes = votesOf(kind, sensors, this.rule);
+        groups = countingGroups(kind, sensors, this.rule);
       }
-      values[at] = valueOfVotes(kind, votes, valueAt) / stepsPerUnit;
+      values[at] = combinedValue(kind, groups, valueAt) / stepsPerUnit;
     }
     return values;
   }
@@ -106,7 +106,7 @@ export class ChartSteps {
     const hasValue = ({ figures }: SteppedLine) => !Number.isNaN(figures.mean[at]);
     if (lines.every((line) => !line.isRemoved && hasValue(line))) return lines;
 
-    // A removed node may have lied, and its last value must not hide those of its replacement.
+    // The last value of a removed node must not hide the values of its replacement.
     const measured = lines.filter(hasValue);
     const ofMembers = measured.filter(({ isRemoved }) => !isRemoved);
     if (ofMembers.length > 0 || measured.length === 0) return ofMembers;

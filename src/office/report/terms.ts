@@ -45,11 +45,8 @@ const SCHEMAS = {
   /** The parts of a `RoomRule`. */
   sensors: v.object({
     nodes: texts,
-    /** The devices with a vote. */
-    voters: texts,
-    /** The own Pi of each wireless one. */
+    /** The own Pi of each wireless or push sensor. */
     homes: v.record(v.string(), v.string()),
-    onAir: texts,
     chosen: v.record(v.string(), v.object({ node: v.string(), sensor: v.string() })),
   }),
 };
@@ -175,16 +172,12 @@ export class Terms {
   private presentSensors(room: string): TermValue<"sensors"> {
     const { replica, use } = this.context;
     const rooms = use(roomsFeature);
-    const { nodes, voterOf, homeOf, isOnAir } = rooms.ruleOf(room, "temperature");
+    const { nodes, homeOf } = rooms.ruleOf(room, "temperature");
     const byPlace = devicesByPlace(officeDevices(replica));
-    const voters = [room, ...nodes]
-      .flatMap((place) => byPlace.get(place) ?? [])
-      .flatMap(({ id, pi }) => voterOf?.({ node: pi, sensor: id, value: 0 }) ?? [])
-      .sort();
-    const onAir = voters.filter((id) => isOnAir?.(id));
+    const devices = [room, ...nodes].flatMap((place) => byPlace.get(place) ?? []);
 
     const homes: Record<string, string> = {};
-    for (const id of voters) {
+    for (const id of devices.map(({ id }) => id).sort()) {
       const home = homeOf?.(id);
       if (home !== undefined) homes[id] = home;
     }
@@ -194,13 +187,13 @@ export class Terms {
       const sensor = rooms.ruleOf(room, kind).chosen;
       if (sensor !== undefined) chosen[kind] = sensor;
     }
-    return { nodes: [...nodes], voters, homes, onAir, chosen };
+    return { nodes: [...nodes], homes, chosen };
   }
 }
 
 /** The rule by which a room combined its sensors of one kind. */
 export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
-  const { nodes, voters, onAir, chosen } = term;
+  const { nodes, chosen } = term;
   const homes = new Map(Object.entries(term.homes as Record<string, NodeId>));
   const wanted = chosen[kind] as RoomRule["chosen"];
   return {
@@ -208,8 +201,6 @@ export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
     chosen: wanted,
     homeOf: (sensor) =>
       sensor === wanted?.sensor ? wanted.node : homes.get(deviceOfSensor(sensor)),
-    isOnAir: (sensor) => onAir.includes(deviceOfSensor(sensor)),
-    voterOf: ({ sensor }) => voters.find((id) => id === deviceOfSensor(sensor)),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Kind } from "#base/readings/kind";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { deviceOfSensor } from "../devices/changes.ts";
-import { isHeardByRadio, isPushed, isWirelessSensor, officeDevices } from "../devices/devices.ts";
+import { isPushed, isWirelessSensor, officeDevices } from "../devices/devices.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import type { RoomRule } from "./room-rule.ts";
 import { chosenSensorTable } from "./tables.ts";
@@ -25,13 +25,6 @@ export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
       homeOf: (sensor) => {
         const device = adopted(sensor);
         return isWirelessSensor(device) || isPushed(device) ? device?.pi : undefined;
-      },
-      isOnAir: (sensor) => isHeardByRadio(adopted(sensor)),
-      voterOf: ({ node, sensor }) => {
-        const device = adopted(sensor);
-        // A Pi can claim any room, so its own counts only if it has a right to it.
-        const isHere = device?.room === undefined ? nodes.includes(node) : device.room === room;
-        return device?.pi === node && isHere ? device.id : undefined;
       },
     };
   };

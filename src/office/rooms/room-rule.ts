@@ -2,6 +2,7 @@ import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { KINDS, type Kind } from "#base/readings/kind";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { deviceOfSensor } from "../devices/changes.ts";
 
 /** The value of one sensor. Booleans are 1 and 0. */
 export interface SensorValue {
@@ -19,10 +20,6 @@ export interface RoomRule {
   readonly chosen?: Pick<SensorValue, "node" | "sensor"> | undefined;
   /** The own Pi of a wireless or push sensor. It stands for the Pi that reported the value. */
   homeOf?(sensor: string): NodeId | undefined;
-  /** Whether any Pi may report this sensor, because any may hear it. */
-  isOnAir?(sensor: string): boolean;
-  /** The id of a sensor's device, if that has its own vote in this room. */
-  voterOf?(sensor: SensorValue): string | undefined;
 }
 
 /** The value of a room, and the sensors that it is computed from, in the order of their rank. */
@@ -38,29 +35,32 @@ const FEW_MAX = 16;
 
 /**
  * The value of one kind in a room. Everything that shows or uses it calls this function, or its two
- * parts `votesOf` and `valueOfVotes`.
+ * parts `countingGroups` and `combinedValue`.
  *
- * The chosen sensor counts alone. Otherwise each adopted device has one vote, the median of its
- * channels. All other sensors of a Pi share one, so that a hacked Pi can't win by inventing
- * sensors. The room has the median of the votes.
+ * The chosen sensor counts alone. Otherwise the room has the median of its devices. A device with
+ * several channels counts once, with their median, so that a board with many probes or a script
+ * with many channels does not outweigh the other thermometers.
  */
 export function roomValue<T extends SensorValue>(
   kind: Kind,
   reported: readonly T[],
   rule: RoomRule,
 ): RoomValue<T> | undefined {
-  const votes = votesOf(kind, reported, rule);
-  const [first, ...others] = votes.flat();
+  const groups = countingGroups(kind, reported, rule);
+  const [first, ...others] = groups.flat();
   if (first === undefined) return undefined;
 
-  const value = valueOfVotes(kind, votes, (one) => one.value);
+  const value = combinedValue(kind, groups, (one) => one.value);
   if (KINDS[kind].combine === "median") return { value, from: [first, ...others] };
   const [source = first, ...equal] = [first, ...others].filter((one) => one.value === value);
   return { value, from: [source, ...equal] };
 }
 
-/** The sensors that count, by their votes and in the order of their rank. No value is read. */
-export function votesOf<T extends SensorValue>(
+/**
+ * The sensors that count, in the order of their rank. The sensors of one group count as one value.
+ * No value is read, so a chart can use the result for many points in time.
+ */
+export function countingGroups<T extends SensorValue>(
   kind: Kind,
   reported: readonly T[],
   rule: RoomRule,
@@ -79,44 +79,32 @@ export function votesOf<T extends SensorValue>(
   if (wanted !== undefined) return [[wanted]];
 
   const { combine } = KINDS[kind];
-  if (combine === "median") return votesForMedian(sorted, rule);
+  if (combine === "median") {
+    const byDevice = groupBy(sorted, ({ node, sensor }) => `${node} ${deviceOfSensor(sensor)}`);
+    return [...byDevice.values()];
+  }
+
   return (combine === "first" ? sorted.slice(0, 1) : sorted).map((one) => [one]);
 }
 
-/** Combines the result of `votesOf`, which must not be empty. */
-export function valueOfVotes<T>(
+/** Combines the result of `countingGroups`, which must not be empty. */
+export function combinedValue<T>(
   kind: Kind,
-  votes: readonly (readonly T[])[],
+  groups: readonly (readonly T[])[],
   read: (sensor: T) => number,
 ): number {
-  const valueOfVote = (some: readonly T[] = []) =>
+  const valueOfGroup = (some: readonly T[] = []) =>
     some.length === 1 ? read(some[0] as T) : median(some.map(read));
-  if (votes.length === 1) return valueOfVote(votes[0]);
+  if (groups.length === 1) return valueOfGroup(groups[0]);
 
-  const values = votes.map(valueOfVote);
+  const values = groups.map(valueOfGroup);
   const { combine } = KINDS[kind];
   if (combine === "median") return median(values);
   return combine === "any" ? Math.max(...values) : Math.min(...values);
 }
 
-function votesForMedian<T extends SensorValue>(
-  sorted: readonly T[],
-  { voterOf, isOnAir }: RoomRule,
-): readonly (readonly T[])[] {
-  let votes = [...groupBy(sorted, (one) => voterOf?.(one) ?? one.node)];
-  if (sorted.some(({ node }) => node !== sorted[0]?.node)) {
-    // Against other Pis, a Pi with adopted devices here gets no further vote.
-    const adopting = new Set(sorted.flatMap((one) => (voterOf?.(one) ? one.node : [])));
-    votes = votes.filter(([voter]) => !adopting.has(voter as NodeId));
-    // In a tie the last vote is left out, because one lie could pull a mean anywhere. That is no
-    // help if a hacked Pi could speak for all of these sensors.
-    if (votes.length % 2 === 0 && !sorted.every(({ sensor }) => isOnAir?.(sensor))) votes.pop();
-  }
-  return votes.map(([, some]) => some);
-}
-
-/** Adopted devices first, then by the arrival of their Pis. */
-function byRank({ nodes, voterOf }: RoomRule, all: readonly SensorValue[]) {
+/** Orders sensors by the arrival of their Pis, so that a new Pi does not change which is first. */
+function byRank({ nodes }: RoomRule, all: readonly SensorValue[]) {
   // Only of the nodes in this room, because an office has many.
   const ranks = new Map(all.map(({ node }) => [node, nodes.indexOf(node)]));
   const rankOf = ({ node }: SensorValue) => {
@@ -124,7 +112,6 @@ function byRank({ nodes, voterOf }: RoomRule, all: readonly SensorValue[]) {
     return rank === -1 ? nodes.length : rank;
   };
   return (left: SensorValue, right: SensorValue) =>
-    Number(!voterOf?.(left)) - Number(!voterOf?.(right)) ||
     rankOf(left) - rankOf(right) ||
     compareTexts(left.node, right.node) ||
     compareTexts(left.sensor, right.sensor);

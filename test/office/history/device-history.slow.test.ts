@@ -59,7 +59,7 @@ test("a device has one series over rooms and Pis, also after its first Pi was re
   await assert.rejects(values(attic, "device=chair&kind=co2"), /there is no device chair/);
 });
 
-test("the chart of a room has the same votes as its value, and a channel has its own", async (context) => {
+test("the chart of a room combines its sensors as its value does, and a channel has its own", async (context) => {
   const { office, lab, hall, attic, place } = await threePis(context);
   for (const id of ["desk", "board"]) await place(id, lab);
   await place("wall", hall, { room: "lab" });

@@ -6,8 +6,7 @@ import { ok } from "#base/result";
 import { sampleTable } from "#office/devices/tables";
 import { arrivalsOf } from "#office/nodes/arrivals";
 import { Naming } from "#office/nodes/naming";
-import { nodeViews } from "#office/nodes/nodes";
-import { linksTable, nodeTable } from "#office/nodes/tables";
+import { linksTable } from "#office/nodes/tables";
 import { roomRules } from "#office/rooms/chosen-sensors";
 import { type RoomRule, roomValue } from "#office/rooms/room-rule";
 import { roomViews } from "#office/rooms/rooms";
@@ -45,11 +44,12 @@ test("a room has one value, in whatever order its sensors report", () => {
   assert.equal(combined("contact", [from(A, 1), from(B, 0)]), 0, "one window is open");
 });
 
-test("one node can't decide for a room that others were in before", () => {
-  const lies = ["x", "y", "z"].map((sensor) => from(D, 45, sensor));
-  assert.equal(combined("temperature", [...lies, from(A, 21)]), 21);
-  assert.equal(combined("temperature", [...lies, from(A, 21), from(B, 22)]), 22);
-  assert.equal(combined("temperature", [...lies, from(A, 21), from(B, 22), from(C, 23)]), 22);
+test("each thermometer counts once, however many of them a Pi has", () => {
+  assert.equal(combined("temperature", [from(A, 21), from(B, 22)]), 21.5);
+
+  const ofOnePi = [from(D, 23, "x"), from(D, 24, "y"), from(D, 25, "z")];
+  assert.equal(combined("temperature", [...ofOnePi, from(A, 21)]), 23.5);
+  assert.equal(combined("temperature", [...ofOnePi, from(A, 21), from(B, 22)]), 23);
 });
 
 function measure(site: Site, room: string, value: number, nowMs: number, restored?: 1): void {
@@ -86,7 +86,7 @@ function office(...joined: readonly string[]) {
     const arrivals = arrivalsOf({ replica, joinedAs });
     const readings = readingViews(replica, { self, nowMs, arrivals });
     const rooms = roomViews(readings, { rules: roomRules(replica, arrivals) });
-    return { readings, rooms, nodes: nodeViews(replica, self, nowMs, arrivals) };
+    return { readings, rooms };
   };
   const shown = (site: Site, nowMs: number) => {
     const [reading] = viewsOf(site, nowMs).rooms.flatMap(({ readings }) => readings);
@@ -105,32 +105,6 @@ function office(...joined: readonly string[]) {
   return { sites, settle, viewsOf, shown, namingOf };
 }
 
-test("a member that takes the name and the room of a newer one changes neither", () => {
-  const { sites, settle, shown, viewsOf } = office("hall-pi", "old-pi", "lab-pi kitchen");
-  const [hall, liar, honest] = sites as [Site, Site, Site];
-  measure(honest, "kitchen", 21, 0);
-  settle(0);
-  // The liar was in the mesh before, but not in this room.
-  const place = { name: "lab-pi", room: "kitchen", version: "1", addresses: [], api: [] };
-  liar.write(nodeTable.name, nodeTable.encode(place), 1_000);
-  measure(liar, "kitchen", 45, 1_000);
-  settle(1_000);
-  for (const site of sites) assert.deepEqual(shown(site, 1_000), [21, false, "lab-pi/climate"]);
-  const { nodes } = viewsOf(hall, 1_000);
-  assert.equal(nodes.find(({ id }) => id === honest.self)?.name, "lab-pi");
-  assert.match(nodes.find(({ id }) => id === liar.self)?.name ?? "", /^lab-pi-\w{4}$/);
-});
-
-test("a room that an administrator gave to a Pi protects it like one that it joined with", () => {
-  const { sites, settle, shown } = office("old-pi", "lab-pi");
-  const [liar, honest] = sites as [Site, Site];
-  honest.change({ key: `pi/${honest.self}`, value: { room: "kitchen" } }, 0);
-  measure(honest, "kitchen", 21, 0);
-  measure(liar, "kitchen", 45, 0);
-  settle(0);
-  for (const site of sites) assert.equal(shown(site, 0)?.[0], 21);
-});
-
 test("a dead sensor does not decide for a room that has a live one", () => {
   const { sites, settle, shown } = office("hall-pi kitchen", "lab-pi kitchen");
   const [first, second] = sites as [Site, Site];
@@ -138,7 +112,7 @@ test("a dead sensor does not decide for a room that has a live one", () => {
   settle(0);
   measure(second, "kitchen", 25, 0);
   settle(0);
-  assert.equal(shown(second, 0)?.[0], 21);
+  assert.equal(shown(second, 0)?.[0], 23);
   measure(second, "kitchen", 25, 100_000);
   settle(100_000);
   assert.deepEqual(shown(second, 100_000)?.slice(0, 2), [25, false], "the first one is silent");
@@ -147,7 +121,7 @@ test("a dead sensor does not decide for a room that has a live one", () => {
   assert.deepEqual(shown(second, 101_000)?.slice(0, 2), [25, false], "the first one restarts");
   measure(first, "kitchen", 21, 102_000);
   settle(102_000);
-  assert.equal(shown(second, 102_000)?.[0], 21, "the first one is back");
+  assert.equal(shown(second, 102_000)?.[0], 23, "the first one is back");
 });
 
 test("cards from one image become Pis with different names, and the first one keeps its own", () => {

@@ -153,16 +153,12 @@ test("a Pi of another room can't invent an open window", async (context) => {
   assert.equal(await stateAfter("hall-1-windows"), "window");
 });
 
-test("made-up frost beats off only without a true temperature, and within the bounds", async (context) => {
+test("a false frost reading runs a heater that is off only within its safety limits", async (context) => {
   const { office, lab, hall, heater } = await twoPis(context);
   await lab.switch("lab", "heater", { state: "off" });
   hall.measure(0, { room: "lab" });
   await office.run(10 * SECOND_MS);
   assert.equal(heater(), "on");
-  await office.run(MINUTE_MS);
-  assert.equal(heater(), "off");
-  lab.measure(20);
-  for (const sensor of ["a", "b", "c"]) hall.measure(0, { room: "lab", sensor });
   await office.run(MINUTE_MS);
   assert.equal(heater(), "off");
 });

@@ -14,7 +14,7 @@ import { readingViews } from "../../support/reading-views.ts";
 /** Three Pis that joined in the lab, in this order, and one that joined elsewhere. */
 function office() {
   const sites = [1, 2, 3, 4].map((at) => new Site(at, `pi-${at}`));
-  const [a, b, c, stranger] = sites as [Site, Site, Site, Site];
+  const [a, b, c] = sites as [Site, Site, Site];
   const arrivals = new Map([["lab", [a.self, b.self, c.self]]]);
   const measure = (pi: Site, key: string, value: number, room = "lab") =>
     pi.write(sampleTable.entryKey(key), sampleOf({ value, room, everyMs: 60_000 }), 0);
@@ -29,7 +29,7 @@ function office() {
     const rooms = roomViews(readings(), { rules: roomRules(a.replica, arrivals) });
     return rooms.find(({ room }) => room === "lab")?.readings[0]?.value;
   };
-  return { a, b, c, stranger, sites, measure, adopt, remove, readings, lab };
+  return { a, b, c, sites, measure, adopt, remove, readings, lab };
 }
 
 test("thermometers at 20, 21 and 25 °C give 21, whichever Pis report them", () => {
@@ -56,38 +56,13 @@ test("two Bluetooth thermometers both count, also if they belong to two Pis", ()
   assert.equal(lab(), 20);
 });
 
-test("a board has one vote, the median of its parts", () => {
+test("a board counts once, with the median of its parts", () => {
   const { a, b, adopt, measure, lab } = office();
   for (const id of ["board", "desk"]) adopt(a, id);
   adopt(b, "wall");
   for (const [at, value] of [22, 23, 30, 31, 32].entries()) measure(a, `board.p${at}`, value);
   measure(a, "desk", 20);
   measure(b, "wall", 21);
-  assert.equal(lab(), 21);
-});
-
-test("a hacked Pi wins nothing by inventing sensors, also if it has a device in the room", () => {
-  const { a, b, adopt, measure, lab } = office();
-  adopt(b, "desk");
-  measure(b, "desk", 21);
-  for (const key of ["x", "y", "z"]) measure(a, key, 45);
-  assert.equal(lab(), 21, "an adopted device goes before the first Pi");
-  const other = office();
-  other.adopt(other.a, "desk");
-  other.adopt(other.b, "wall");
-  other.measure(other.a, "desk", 21);
-  for (const key of ["wall", "wall.x", "x", "y"]) other.measure(other.b, key, 45);
-  assert.equal(other.lab(), 21);
-});
-
-test("a Pi gets no votes for its devices of another room, nor for its plugs", () => {
-  const { a, stranger, adopt, measure, lab } = office();
-  measure(a, "found", 21);
-  adopt(stranger, "hall", { room: "hall" });
-  // It says that it is in the lab, so its devices without a room are too.
-  adopt(stranger, "own", {});
-  adopt(stranger, "plug", { room: "lab", platform: "simulated_switch", kind: "light" });
-  for (const key of ["hall", "own", "plug"]) measure(stranger, key, 45);
   assert.equal(lab(), 21);
 });
 
@@ -105,13 +80,13 @@ test("a device has one reading after a move and none after its removal, whatever
   assert.deepEqual(shown(), []);
 });
 
-test("the chosen sensor follows its device to another Pi, and nobody else can write it", () => {
+test("the chosen sensor follows its device to another Pi", () => {
   const { a, b, c, adopt, measure, lab } = office();
   adopt(a, "wall");
   measure(a, "wall", 25);
   a.change(sensorChoice("lab", "temperature", "desk.left"), 0);
   measure(c, "desk.left", 45);
-  assert.equal(lab(), 25, "it is not adopted");
+  assert.equal(lab(), 35, "the choice applies only to an adopted device");
   adopt(b, "desk");
   measure(b, "desk.left", 20);
   measure(b, "desk.right", 22);
