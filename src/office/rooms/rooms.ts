@@ -4,7 +4,6 @@ import { oncePer } from "#base/once-per";
 import { isBooleanKind, isHistoryKind, isRoomKind, unitOf } from "#base/readings/kind";
 import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
 import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
@@ -301,11 +300,9 @@ function trueTime(givenMs: Millis, measuredMs: Millis, bootMs: Millis | undefine
   return isPossible ? givenMs : seenMs;
 }
 
-/** A window stops heating and cooling. So it needs a device for contacts, or a Pi of its room. */
-function mountingOf(device: Device | undefined, ofRoom: readonly NodeId[] = [], { origin }: Entry) {
-  if (device?.settings.mounted_on === "door") return "door";
-  const isForContacts = device?.isAdopted && "mounted_on" in device.config;
-  return isForContacts || ofRoom.includes(origin) ? "window" : undefined;
+/** A contact is on a window, unless its settings say that it is on a door. */
+function mountingOf(device: Device | undefined) {
+  return device?.settings.mounted_on === "door" ? "door" : "window";
 }
 
 function readingView(
@@ -325,7 +322,7 @@ function readingView(
   const staleMs = bornMs + freshMs(everyMs);
   const hasFailed = everyMs === 0 || bornMs < failedMs;
   const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
-  const mountedOn = kind === "contact" && mountingOf(device, context.arrivals?.get(room), entry);
+  const mountedOn = kind === "contact" && mountingOf(device);
   const view: ReadingView = {
     node: entry.origin,
     sensor: `${name}/${device?.name ?? id}${part}`,

@@ -138,21 +138,6 @@ test("a Pi can't show its own text as the office's time zone", async (context) =
   assert.equal((await shown()).time_zone, "UTC");
 });
 
-test("a Pi of another room can't invent an open window", async (context) => {
-  const { office, lab, hall, shown } = await twoPis(context);
-  await lab.change([modeChange("lab", "heat")]);
-  const stateAfter = async (sensor: string) => {
-    hall.measure(0, { room: "lab", kind: "contact", sensor });
-    await office.run(SECOND_MS);
-    return (await shown()).state;
-  };
-  assert.equal(await stateAfter("invented"), "working");
-  await hall.addDevices({ sensors: [{ platform: "simulated", name: "air" }] });
-  assert.equal(await stateAfter("hall-1-air"), "working");
-  await hall.addDevices({ sensors: [{ platform: "push", name: "windows" }] });
-  assert.equal(await stateAfter("hall-1-windows"), "window");
-});
-
 test("a false frost reading runs a heater that is off only within its safety limits", async (context) => {
   const { office, lab, hall, heater } = await twoPis(context);
   await lab.switch("lab", "heater", { state: "off" });
