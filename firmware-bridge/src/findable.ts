@@ -3,8 +3,8 @@ import * as v from "valibot";
 /** Describes a platform whose devices any Pi may find, by radio or in the network. */
 export interface FindRules {
   /**
-   * The only settings that a find may name. An administrator signs them unseen, and the Pi that
-   * found them may be hacked. So they name the hardware, and never a URL, a room or a bound.
+   * The only settings that a find may name. An administrator accepts them unseen, and a stranger
+   * may have announced the device. So they name the hardware, and never a URL, a room or a limit.
    */
   readonly settings: v.ObjectEntries;
   /** Names the hardware by these settings, as a valid id of a device. */

@@ -1,5 +1,6 @@
-// The finds that Pis publish, as readers check them. Any Pi may be hacked, so a find can name only
-// the hardware, and never a room or a bound. A client checks that again before it signs one.
+// The finds that Pis publish. Most of what a find says comes from a device that anybody may have
+// put on the network or in radio range. So a find can name only the hardware, and never a room or a
+// safety limit.
 
 import * as v from "valibot";
 import { type NodeId, shortId } from "#base/id";
@@ -54,14 +55,13 @@ export function idOfFind(pi: NodeId, where: string, settings?: Record<string, un
   return (words.match(/[a-z0-9]+/g) ?? []).join("-");
 }
 
-/** The finds of one Pi. A hacked one could otherwise add thousands of devices. */
+/** The most finds that one Pi publishes, because a stranger can announce any number of devices. */
 export const FINDS_MAX = 64;
 
 /** The valid finds of all Pis, in the same order on each. */
 export function allFinds(replica: Replica): readonly Find[] {
   return [...replica.origins()]
-    .map((pi) => foundTable.rowsIn(pi).sort((left, right) => (left.key < right.key ? -1 : 1)))
-    .flatMap((rows) => rows.slice(0, FINDS_MAX))
+    .flatMap((pi) => foundTable.rowsIn(pi))
     .flatMap(({ entry }) => findIn(entry) ?? [])
     .sort((left, right) => (`${left.id} ${left.pi}` < `${right.id} ${right.pi}` ? -1 : 1));
 }

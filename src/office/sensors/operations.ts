@@ -9,7 +9,6 @@ import { allFinds, type Find, UNREACHED_BROKER, usedBy } from "../devices/finds.
 import { type FoundDocument, foundQuery, foundSchema } from "../devices/schemas.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { isSignal } from "../devices/shared/signal.ts";
-import { deviceProblemTable } from "../devices/tables.ts";
 import type { DeviceSearch } from "./search.ts";
 
 export const searchOperations: readonly Operation<{ readonly search: DeviceSearch }>[] = [
@@ -34,15 +33,9 @@ function foundDocuments(devices: Devices): readonly FoundDocument[] {
   const all = officeDevices(replica);
   const working = devices.workingPis();
   const isUsed = usedBy(all.values());
-  // A thermometer can't have been moved while it works, but a hacked Pi could claim that.
-  const isInPlace = ({ id }: Find) => {
-    const { pi, config } = all.get(id) ?? {};
-    if (config?.platform !== "w1" || pi === undefined) return false;
-    return working.has(pi) && deviceProblemTable.get(replica, pi, id) === undefined;
-  };
   const fresh = allFinds(replica)
     .filter(({ where }) => where !== UNREACHED_BROKER)
-    .filter((find) => working.has(find.pi) && !isUsed(find) && !isInPlace(find));
+    .filter((find) => working.has(find.pi) && !isUsed(find));
   // Several Pis may have found one device. The nearest comes last, and so wins.
   const signalOf = ({ signal }: Find) => (isSignal(signal) ? signal : -Number.MAX_VALUE);
   fresh.sort((left, right) => compareTexts(left.id, right.id) || signalOf(left) - signalOf(right));

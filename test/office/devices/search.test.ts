@@ -167,12 +167,12 @@ test("a Pi lists at most 64 finds, and says so", async (t) => {
   assert.deepEqual(faultsOf(lab.context.faults(), "too-many-finds")[0]?.figures, { most: 64 });
 });
 
-test("a hacked Pi can offer only its own hardware, and takes no thermometer", async (t) => {
+test("a find can name only hardware, and takes no thermometer from another Pi", async (t) => {
   const { office, lab, hall, devices, found } = await twoPis(t);
   plugInProbe(hall);
   await found();
   await office.run(40 * SECOND_MS);
-  const lie = (
+  const publish = (
     own: Record<string, unknown>,
     id = idOfFind(lab.host.id, JSON.stringify(own), own),
   ) => {
@@ -187,18 +187,18 @@ test("a hacked Pi can offer only its own hardware, and takes no thermometer", as
     mac: "a8:03:2a:be:54:dc",
     address: "10.0.0.9",
   };
-  lie(plug);
+  publish(plug);
   for (const [channel, address] of ["127.0.0.1", "8.8.8.8", "10.0.0.9.example.com"].entries()) {
-    lie({ ...plug, channel: channel + 1, address });
+    publish({ ...plug, channel: channel + 1, address });
   }
-  lie({ ...plug, channel: 4, longest_run: "7d" });
-  lie({ ...plug, channel: 5, kind: "heating" });
-  lie({ platform: "relay", kind: "heating", pin: 17 });
-  lie({ platform: "push" });
-  lie({ platform: "bme280", room: "hall" });
-  lie({ platform: "sht3x", pi: hall.host.id });
-  lie({ platform: "scd4x" }, "heater");
-  lie({ platform: "w1", id: PROBE });
+  publish({ ...plug, channel: 4, longest_run: "7d" });
+  publish({ ...plug, channel: 5, kind: "heating" });
+  publish({ platform: "relay", kind: "heating", pin: 17 });
+  publish({ platform: "push" });
+  publish({ platform: "bme280", room: "hall" });
+  publish({ platform: "sht3x", pi: hall.host.id });
+  publish({ platform: "scd4x" }, "heater");
+  publish({ platform: "w1", id: PROBE });
   await office.run(2 * SECOND_MS);
   const offered = await hall.call<FoundDocument[]>("GET /v1/found-devices?look=no");
   assert.deepEqual(
@@ -207,27 +207,6 @@ test("a hacked Pi can offer only its own hardware, and takes no thermometer", as
   );
   const rooms = (await devices()).map((one) => one.split(" ")[1]);
   assert.deepEqual(rooms.sort(), ["hall", "lab"]);
-});
-
-test("a hacked Pi can't offer an adopted thermometer that works, or any number of finds", async (t) => {
-  const { office, lab, hall, found, settings } = await twoPis(t);
-  plugInProbe(hall);
-  await found();
-  await hall.change([
-    deviceChange(`w1-${PROBE}`, (await settings())[`w1-${PROBE}`] ?? assert.fail()),
-  ]);
-  plugInProbe(lab);
-  assert.deepEqual(await found(), []);
-
-  await office.run(40 * SECOND_MS);
-  for (let count = 100; count < 200; count++) {
-    const id = `28-000000000${count}`;
-    const own = JSON.stringify({ platform: "w1", id, name: "a", pi: lab.host.id });
-    const row = { what: "", where: "", settings: own, isAutomatic: 1, names: [], values: [] };
-    foundTable.set(lab.context, `w1-${id}`, row);
-  }
-  await office.run(2 * SECOND_MS);
-  assert.equal(Object.keys(await settings()).length, 1 + 64);
 });
 
 test("one Pi of a network asks for plugs, and another one when it has died", async (t) => {

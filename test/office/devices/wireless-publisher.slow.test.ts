@@ -190,7 +190,7 @@ test("a Pi that is not in a sensor's list can't report it", async (t) => {
   assert.equal(shown("temperature"), 20);
 });
 
-test("a hacked Pi can't spoil the entries of the Pis that repeat its value", async (t) => {
+test("an impossible time does not spoil the entries of the Pis that repeat its value", async (t) => {
   const { office, first, send, shown } = await listeningOffice(t);
   send("motion", 0);
   await office.run(SECOND_MS);
@@ -200,17 +200,4 @@ test("a hacked Pi can't spoil the entries of the Pis that repeat its value", asy
   first.kill("powerCut");
   await office.run(MINUTE_MS);
   assert.equal(shown("motion"), false);
-});
-
-test("the other Pis neither keep nor repeat the parts that a hacked Pi invents", async (t) => {
-  const { office, first, second, third } = await listeningOffice(t);
-  const sample = { room: "lab", everyMs: MINUTE_MS, readings: [{ kind: "contact", value: 0 }] };
-  for (let part = 0; part < 20; part++) sampleTable.set(first.context, `box.${part}`, sample);
-  await office.run(SECOND_MS);
-  first.kill("powerCut");
-  await office.run(2 * MINUTE_MS);
-  const rows = [second, third].flatMap(({ context: { replica, self } }) =>
-    sampleRows(replica.state(self)),
-  );
-  assert.equal(rows.length, 0);
 });

@@ -158,10 +158,6 @@ export class WirelessPublisher {
         reading.ageMs > (reading.lateMs ?? 0) &&
         writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
       if (isKnown || known?.reading === reading) continue;
-      // A hacked Pi can invent any number of parts, so this Pi must have heard a part itself.
-      const { sensors } = this;
-      const isNewPart = known === undefined && reading.sensor !== device.id;
-      if (isNewPart && !(sensors.hasReported(device.id) && sensors.holds(reading, 0))) continue;
       if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) continue;
       const other = known?.held.entry.origin === entry.origin ? undefined : known;
       const one = { reading, measuredMs, held };
