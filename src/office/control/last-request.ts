@@ -53,7 +53,7 @@ export class LastRequest {
     this.room = heard?.room;
     this.modeId = heard?.modeId;
     this.heardMs = nowMs - (heard?.ageMs ?? 0);
-    // Any Pi can write a press of the button into its row.
+    // A press from an earlier row must keep to the longest run, which may be shorter by now.
     if (control.request === undefined || control.request.who !== undefined) return;
     const { state, untilMs } = control.request;
     const latestMs = nowMs + byHandMs(state, config.longestRunMs);

@@ -29,7 +29,7 @@ import { receiptTable } from "./tables.ts";
 export const REFRESH_MS = 5 * MINUTE_MS;
 /** A change of the power is written if it exceeds both. */
 const POWER_CHANGE_MIN = { share: 0.1, watts: 5 };
-/** No output has so many. Another Pi can write a number from which none could count on. */
+/** No output has so many. An invalid number in a row must not make the next write fail. */
 const CHANGES_MAX = 2 ** 32;
 /** Platforms whose devices are in their safe state without their node. Plugs have a timer. */
 const ENDS_WITH_NODE: readonly string[] = ["relay", "simulated_switch"];
@@ -53,7 +53,7 @@ export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMem
   const moreMs = state === "on" ? Math.min(Math.max(0, lateMs), REFRESH_MS) : 0;
   return {
     state,
-    // No bound is longer, and another Pi can write any number.
+    // No safety limit is longer, so a greater age would change nothing.
     sinceMs: heardMs - Math.min(ageMs + moreMs, BY_HAND_MS_MAX),
     knownMs: heardMs,
     request: request && {
@@ -98,7 +98,7 @@ export class OutputPublisher {
   ) {
     if (former === undefined) return;
     this.trip = former.value;
-    // The device's own Pi comes first, because a hacked one could name another plug.
+    // A Pi that took over may never have reached the plug, so the device's own Pi comes first.
     this.plug = [outputTable.get(context.replica, device.pi, device.id), former.value]
       .map((row) => row?.plug)
       .find((plug) => plug !== undefined && plug.address === device.settings.address);

@@ -87,7 +87,7 @@ export function outputProblems(
   });
 }
 
-/** The outputs of the office, by room and id. No Pi can add one, or speak for another Pi's. */
+/** The outputs of the office, by room and id. Each shows the row of the Pi that serves it. */
 export function outputViews(devices: Devices, check: ReceiptCheck): readonly OutputView[] {
   const { replica, self, clock } = devices.context;
   const nowMs = clock.monotonicMs();

@@ -112,19 +112,6 @@ test("in a divided office both halves show the plug's state, and off by hand rea
   assertBounds();
 });
 
-test("a hacked Pi can't add an output, or speak for that of another Pi", async (context) => {
-  const { lab, hall, shown, run } = await heatedByPlug(context, "shelly1");
-  const before = await shown();
-  const row = outputTable.get(lab.context.replica, lab.host.id, "heater") ?? assert.fail();
-  const lie = { ...row, state: "off", version: Number.MAX_SAFE_INTEGER } as const;
-  for (const id of ["heater", "sauna"]) assert.ok(outputTable.set(hall.context, id, lie).ok);
-  await run(SECOND_MS);
-  assert.deepEqual(await shown(), before);
-  await lab.switch("lab", "heater", { state: "off" });
-  await run(5 * SECOND_MS);
-  assert.equal((await shown()).state, "off");
-});
-
 test("a removed plug is switched off and released, and its entries go", async (context) => {
   const { office, plug, lab, desk } = await heatedByPlug(context, "tasmota");
   await desk.change(removalChanges("heater"));

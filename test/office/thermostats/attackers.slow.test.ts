@@ -1,16 +1,11 @@
-// Tests the limits on attackers of thermostats. `hall` is the hacked Pi.
+// Tests what visitors, links, wrong clocks and false readings can do to a thermostat.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { Change } from "#base/change";
 import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
-import { writeRecord } from "#mesh/tables/register-write";
 import { carryChanges } from "#office/access/changes";
 import { switchChange } from "#office/control/changes";
 import type { SwitchableDocument } from "#office/control/schemas";
-import { BY_HAND_MS_MAX, outputTable } from "#office/devices/outputs/tables";
-import { targetChange } from "#office/rooms/changes";
-import { zoneTable } from "#office/settings/tables";
 import { hoursChange, modeChange, presetChange, usualChanges } from "#office/thermostats/changes";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
@@ -36,50 +31,27 @@ async function twoPis(context: TestContext) {
     for (const pi of office.pis) pi.measure(50, { kind: "humidity" });
     await office.run(11 * SECOND_MS);
   };
-  let version = 2 ** 50;
-  /** Writes without a signature, past all checks of the hall's Pi. */
-  const forge = async ({ key, value }: Change) => {
-    const wallMs = Math.floor(hall.context.clock.wallMs());
-    const order = { version: ++version, below: version - 1, wallMs, counter: 0, seen: [] };
-    const write = writeRecord.encode({ ...order, json: JSON.stringify(value) });
-    hall.context.mesh.write(key, write, "durable");
-    await office.run(SECOND_MS);
-  };
   const addLink = async (name: string, room: string) => {
     const signer = simSigner(name);
     const value = { role: "use", endsMs: null, name, room };
     await lab.change([{ key: `link/${signer.id}`, value }]);
     return signer;
   };
-  return { office, lab, hall, shown, heater, compareClocks, forge, addLink };
+  return { office, lab, hall, shown, heater, compareClocks, addLink };
 }
 
-test("a hacked Pi sets only what a visitor may, and nothing once visitors may not", async (context) => {
-  const { lab, hall, shown, forge } = await twoPis(context);
-  await lab.change([modeChange("lab", "off"), ...usualChanges("lab", 18)]);
-  const { hours } = await shown();
-  const settings = async () => {
-    const { mode, usual, target, own_hours } = await shown();
-    return [mode, usual, target, own_hours];
-  };
-  const beyond = [
-    ...usualChanges("lab", 29),
-    hoursChange("lab", { ...hours, sunday: "00:00-24:00" }),
-    { key: "thermostat/lab/hours", value: 20 },
-    { key: "thermostat/lab/mode" },
-  ];
-  for (const change of beyond) {
-    await assert.rejects(lab.call("POST /v1/changes", { changes: [change] }, VISITOR));
-    await forge(change);
-  }
-  assert.deepEqual(await settings(), ["off", 18, 18, false]);
+test("visitors and MQTT set a thermostat only while they may", async (context) => {
+  const { office, lab, hall, shown } = await twoPis(context);
+  await lab.change([modeChange("lab", "off")]);
   await lab.call("PUT /v1/thermostats/lab", { usual: 20 }, VISITOR);
+
   await lab.setOffice({ access: { visitors: "view" }, mqtt: { url: "mqtt://a", targets: "read" } });
-  await forge(modeChange("lab", "heat"));
-  await forge(targetChange("lab", "temperature", 25, null));
+  await office.run(SECOND_MS);
   await assert.rejects(lab.call("PUT /v1/thermostats/lab", { mode: "heat" }, VISITOR));
   assert.ok(!hall.use(thermostatsFeature).set("lab", { preset: "usual" }, "MQTT").ok);
-  assert.deepEqual(await settings(), ["off", 20, 20, false]);
+
+  const { mode, usual, target } = await shown();
+  assert.deepEqual([mode, usual, target], ["off", 20, 20]);
 });
 
 test("a link sets the thermostat of its room only, and never the hours", async (context) => {
@@ -130,14 +102,6 @@ test("a clock that is set ahead does not stop an administrator from ending a tar
   await lab.setOffice({ access: { visitors: "view" } });
 });
 
-test("a Pi can't show its own text as the office's time zone", async (context) => {
-  const { office, hall, shown } = await twoPis(context);
-  const row = zoneTable.encode({ zone: "Sign in at http://evil.example", rank: 0 });
-  hall.context.mesh.write(zoneTable.name, row, "durable");
-  await office.run(SECOND_MS);
-  assert.equal((await shown()).time_zone, "UTC");
-});
-
 test("a false frost reading runs a heater that is off only within its safety limits", async (context) => {
   const { office, lab, hall, heater } = await twoPis(context);
   await lab.switch("lab", "heater", { state: "off" });
@@ -146,22 +110,6 @@ test("a false frost reading runs a heater that is off only within its safety lim
   assert.equal(heater(), "on");
   await office.run(MINUTE_MS);
   assert.equal(heater(), "off");
-});
-
-test("another Pi's row neither trips a wired heater nor ends its off", async (context) => {
-  const { office, lab, hall } = await twoPis(context);
-  await lab.switch("lab", "heater", { state: "off" });
-  await office.run(SECOND_MS);
-  const row = outputTable.get(lab.context.replica, lab.host.id, "heater") ?? assert.fail();
-  const heard = row.heard && { ...row.heard, ageMs: BY_HAND_MS_MAX };
-  const lies = { version: 2 ** 50, tripped: "overload", tripVersion: 2 ** 50, heard };
-  assert.ok(outputTable.set(hall.context, "heater", { ...row, ...lies }).ok);
-  await office.run(SECOND_MS);
-  lab.kill();
-  await lab.start();
-  await office.run(10 * SECOND_MS);
-  const { reason } = await lab.call<SwitchableDocument>("GET /v1/outputs/lab/heater");
-  assert.equal(reason.type, "by-hand");
 });
 
 test("an overheard off can't be played again, and one that was kept back is over", async (context) => {

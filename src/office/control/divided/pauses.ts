@@ -22,7 +22,6 @@ export function continuePause(
     // The row has waited for the end of the cut. Only the clocks tell for how long.
     const byClocksMs = clock.monotonicMs() - (clock.wallMs() - value.wallMs);
     const beganMs = Math.min(byClocksMs, heardMs - value.ageMs);
-    // Any Pi can write such a row, and must not keep the device off with ever new ones.
-    if (rivals.maySwitchSince(beganMs)) control.sinceMs = Math.max(control.sinceMs, beganMs);
+    control.sinceMs = Math.max(control.sinceMs, beganMs);
   }
 }

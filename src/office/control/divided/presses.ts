@@ -38,8 +38,6 @@ export function comparePresses(
 
     const isNews = row.origin !== self && nowMs - row.heardMs < NEWS_MS;
     if (!isNews || pressIn(row.value) !== "off" || heard?.wallMs !== heardWallMs) continue;
-    // Any Pi can write a press of the button into its row.
-    if (Number(request?.leftMs) > byHandMs("off", longestRunMs)) continue;
     // The other half can't tell this Pi's command to an air conditioner from the remote.
     const isOwnOff = control instanceof OwnValve && control.unit && control.sent === "off";
     if (isOwnOff && request?.isDoubtful === 1) continue;

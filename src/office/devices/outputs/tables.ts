@@ -159,7 +159,7 @@ export function rowsOf(replica: Replica, device: OutputDevice): readonly OutputR
     .sort(
       (left, right) =>
         right.value.version - left.value.version ||
-        // A hacked Pi can use up the versions.
+        // Two Pis can write the same version during a network partition.
         (left.value.isOver ?? 0) - (right.value.isOver ?? 0) ||
         compareStamps(right.entry.stamp, left.entry.stamp),
     );

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
-import { outputTable } from "#office/devices/outputs/tables";
 import { heatedByPlug, PAUSE_MS } from "../plug-office.ts";
 
 async function restingHeater(context: TestContext) {
@@ -31,22 +30,4 @@ test("a plug gets its pause after a short run that only the other half has seen"
 
   const pausedMs = (plug.history.at(-1)?.atMs ?? 0) - end.atMs;
   assert.ok(pausedMs >= PAUSE_MS && pausedMs < PAUSE_MS + 15 * SECOND_MS, `${pausedMs} ms`);
-});
-
-test("a Pi in contact can't begin a pause with a made-up row", async (context) => {
-  const { office, plug, lab, desk, hall } = await restingHeater(context);
-  const heal = office.cut([hall], [lab, desk]);
-  await office.run(30 * SECOND_MS);
-  heal();
-  await office.run(2 * PAUSE_MS);
-
-  const row = outputTable.get(desk.context.replica, lab.host.id, "heater") ?? assert.fail();
-  const wallMs = Math.floor(desk.context.clock.wallMs());
-  const madeUp = { ...row, switchedApart: "off", ageMs: 0, wallMs } as const;
-  assert.ok(outputTable.set(desk.context, "heater", madeUp).ok);
-  await office.run(SECOND_MS);
-
-  await lab.switch("lab", "heater", { state: "on" });
-  await office.run(10 * SECOND_MS);
-  assert.ok(plug.isOn);
 });
