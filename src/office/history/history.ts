@@ -121,18 +121,12 @@ export class History implements Service {
   }
 
   start(): void {
-    const { mesh, replica } = this.context;
-    const { capacity } = replica;
+    const { mesh } = this.context;
     // The journal can take a slow Pi so long that its neighbours would take it for lost.
     if (this.file.exists()) this.recorder.load();
     this.catchUp.start();
     this.catchUp.openHours.start();
-    mesh.onEntries((all) => {
-      // A thief's keys must not use up the series and the file. An honest Pi's readings are fetched
-      // once an administrator has named it.
-      const entries = all.filter(
-        ({ origin }) => !capacity.isSurplus(origin) && !capacity.dropped.has(origin),
-      );
+    mesh.onEntries((entries) => {
       this.recorder.record(entries);
       this.catchUp.noteEntries(entries);
     });

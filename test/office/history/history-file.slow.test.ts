@@ -222,7 +222,7 @@ test("a file that can't be created at the start is created later", async (t) => 
   rig.file.close();
 });
 
-test("a hostile member can't fill the memory with open hours, or push out real ones", (t) => {
+test("a Pi with a wrong clock can't fill the memory with open hours, or push out real ones", (t) => {
   const rig = new HistoryRig(path(t));
   const openHours = () => [...rig.recorder.index.all()].flatMap(({ open }) => [...open]).length;
   const future = Array.from({ length: 100 }, (_, at) => START_MS + (1_000 - at) * DAY_MS);

@@ -292,20 +292,20 @@ test("a visitor gets the progress, then the report; wrong periods are refused", 
   await assert.rejects(ask("floor=7"), /no room is on this floor/);
 });
 
-test("a hacked Pi can't make a room lose an old day whose minutes are gone", async (t) => {
+test("a room keeps an old day whose minutes are gone when another Pi publishes it late", async (t) => {
   const { office, pi, live } = await labOffice(t);
   await live(1, () => ({ co2: 500 }));
   pi.host.parts.clock.step(7 * DAY_MS);
   const { days } = pi.use(historyFeature);
   const self = pi.host.id;
-  const hacked = office.world.add("hacked").id;
+  const late = office.world.add("late").id;
   const published = new Map([[self, 3]]);
-  const series = days.series().flatMap((one) => [one, { ...one, origin: hacked }]);
+  const series = days.series().flatMap((one) => [one, { ...one, origin: late }]);
   t.mock.method(days, "series", () => series);
   t.mock.method(days, "published", () => published);
   t.mock.method(days, "fetchDay", async (id: typeof self) => published.get(id));
   const before = (await reportOf(pi, WEEK)).office;
-  published.set(self, 1).set(hacked, 3);
+  published.set(self, 1).set(late, 3);
   t.mock.method(days.charts, "steps", async () => ({ values: () => new Float64Array() }));
   assert.deepEqual([before.bad_air_h, (await reportOf(pi, WEEK)).office], [0, before]);
 });

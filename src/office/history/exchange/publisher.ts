@@ -42,10 +42,9 @@ function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
 
 /**
  * The hashes of a node's closed spans. Those of a removed node count only as an administrator saw
- * them, so neither a thief nor another member can change them.
+ * them, so that nothing which the node writes after its removal changes its history.
  */
 function publishedValue(replica: Replica, node: NodeId, tier: Tier) {
-  if (replica.capacity.isSurplus(node)) return undefined;
   if (!replica.isRetired(node)) return historyTable.get(replica, node, tier);
   const signed = lastHistoryTable.get(replica, node) ?? [];
   return [...replica.origins()]

@@ -72,7 +72,7 @@ export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segmen
   return writer.finish();
 }
 
-/** Peers are not trusted, so it refuses everything that `encodeSegment` can't produce. */
+/** Stored bytes may be damaged, so it refuses everything that `encodeSegment` can't produce. */
 export function decodeSegment(body: Uint8Array): Result<Segment> {
   const read = decodePacked(body);
   return read.ok ? ok({ ...read.value, buckets: read.value.buckets.unpacked() }) : read;

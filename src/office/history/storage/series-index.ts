@@ -14,7 +14,7 @@ export const SERIES_PER_ORIGIN_MAX = 1_400;
 const SERIES_MAX = 16_384;
 /** Above this share of a limit, series that have ended make room. */
 const CROWDED_SHARE = 0.9;
-/** Open hours of one series. More than two come from a wrong clock, a broken disk or an attack. */
+/** Open hours of one series. More than two come from a wrong clock or a broken disk. */
 const OPEN_HOURS_MAX = 26;
 /** Estimates of the memory that open hours need. */
 const HOUR_BYTES = 1_024;

@@ -229,7 +229,7 @@ export class Space {
 
   private *delete(span: TierSpan, stage: Stage): Steps {
     const { file, index, clock } = this.parts;
-    // A span from a wrong or hacked clock must stay usable for the readings of its real time.
+    // A span from a wrong clock must stay usable for the readings of its real time.
     const remembered = span.startMs <= clock.wallMs() ? { deleted: span } : {};
     let put: SegmentRow[] = [];
     let drop: SegmentId[] = [];
