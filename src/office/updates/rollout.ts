@@ -47,7 +47,7 @@ export interface Rollout {
 
 /**
  * The version that a Pi works towards: the signed one, or a newer ripe one of its own source. No
- * other Pi has a say, so a hacked one can't name a version.
+ * other Pi has a say, because a Pi can install only what its own source has.
  */
 export function targetOf(
   signed: UpdateTarget | undefined,

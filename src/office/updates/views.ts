@@ -107,13 +107,12 @@ function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpd
   };
 }
 
-/** This Pi believes its own source. Without one it takes the median, which one liar can't raise. */
+/** This Pi goes by its own source. Without one, it takes the newest version that any Pi knows. */
 function availableVersion(updates: Updates, pis: readonly NodeView[], target?: UpdateTarget) {
   const withSource = pis.filter(({ id }) => updates.reportOf(id)?.hasSource);
-  const claims = withSource.flatMap(({ id }) => updates.reportOf(id)?.newest ?? []);
-  const median = claims.sort(compareVersions)[Math.floor((claims.length - 1) / 2)];
+  const known = withSource.flatMap(({ id }) => updates.reportOf(id)?.newest ?? []);
   const own = updates.reportOf(updates.context.self);
-  const newest = own?.newest ?? median;
+  const newest = own?.newest ?? known.sort(compareVersions).at(-1);
   if (newest === undefined) return undefined;
 
   // A version that was mistyped or withdrawn must not hide the real releases.

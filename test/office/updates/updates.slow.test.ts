@@ -185,11 +185,11 @@ test("a source that keeps failing is shown, while updates are automatic", async 
   assert.deepEqual(await alerts(), []);
 });
 
-test("a hacked Pi names no version, and delays a rollout only until it is resumed", async (context) => {
+test("a stuck Pi with another source names no version, and delays a rollout only until it is resumed", async (context) => {
   const { first, run, start, resume, orders, alerts, shown } = await threePis(context);
   first.use(updatesFeature).updates.stop();
-  const lie = { boot: "a", hasSource: 1, needsRestart: 0, newest: "99.0", isRipe: 1 };
-  updaterTable.set(first.context, ONLY, lie);
+  const report = { boot: "a", hasSource: 1, needsRestart: 0, newest: "99.0", isRipe: 1 };
+  updaterTable.set(first.context, ONLY, report);
   await run(TURN_MS);
   assert.deepEqual([(await shown()).version, orders()], [null, [0, 0, 0]]);
 
@@ -199,7 +199,7 @@ test("a hacked Pi names no version, and delays a rollout only until it is resume
 
   await resume();
   const attempt = { version: NEW, round: "a", step: "went-back", log: [] } as const;
-  updaterTable.set(first.context, ONLY, { ...lie, attempt });
+  updaterTable.set(first.context, ONLY, { ...report, attempt });
   await run();
   assert.deepEqual([(await shown()).state, orders()], ["running", [0, 1, 0]]);
 });
