@@ -74,7 +74,7 @@ test("no row of any table makes a read throw, or stops people from writing", asy
     })) {
       evil.process?.node.write(key, value, "batched");
     }
-    // With a changed setting, the Pi opens the plug again and continues the hacked Pi's row.
+    // With a changed setting, the Pi opens the plug again and continues the invalid row.
     await office.run(SECOND_MS);
     await lab.addDevices({ outputs: [{ ...PLUG, shortest_run: `${round}s` }] });
     await office.run((round % 10 === 0 ? 70 : 3) * SECOND_MS);

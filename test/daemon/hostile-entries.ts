@@ -1,4 +1,4 @@
-// Entries as a hacked member could sign them: shaped like the rows of each table, with extreme
+// Entries as a member with a bug could write them: shaped like the rows of each table, with extreme
 // values. Each own table needs a row here. Others get their register's example, or random bytes.
 
 import assert from "node:assert/strict";
@@ -36,7 +36,7 @@ const SETTINGS = [0, true, "1min", "100y", "10s", "04:00", "22:00-07:00", "pt", 
 
 interface Victim {
   readonly id: NodeId;
-  /** The hacked Pi. A find counts only if it names its writer. */
+  /** The Pi that writes them. A find counts only if it names its writer. */
   readonly writer?: NodeId;
   readonly hash: (bytes: Uint8Array) => Uint8Array;
 }

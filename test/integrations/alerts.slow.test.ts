@@ -167,7 +167,7 @@ test("an office that begins at the weekend gets no report of that week", async (
   assert.equal(await reportsAfter(7), 1, "the second Monday");
 });
 
-test("a record that a hacked Pi has left can't cancel the reports of the future", async (context) => {
+test("a record that a wrong clock has left can't cancel the reports of the future", async (context) => {
   const { nodes, after } = await officeOf(context, 1, ["report"]);
   const [{ pi }] = nodes;
   await after(4);

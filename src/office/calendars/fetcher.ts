@@ -90,7 +90,7 @@ export class FeedFetcher implements Service {
     return new Map<string, Calendar>(calendars);
   });
 
-  /** The row that counts. A working Pi comes first, because a dead one can claim any date. */
+  /** The row that counts. A working Pi comes first, because a dead one's clock may be wrong. */
   rowOf(room: string): FeedRow | undefined {
     const { rows = [] } = this.calendars(this.context.replica).get(room) ?? {};
     return rows.find(({ origin }) => this.pis.has(origin)) ?? rows[0];

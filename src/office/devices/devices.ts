@@ -201,8 +201,7 @@ export function listeningPis(
 }
 
 /**
- * Whether the values of any Pi count for a device, so that none is lost when its Pis change. Any Pi
- * could claim to be the nearest anyway.
+ * Whether the values of any Pi count for a device, so that none is lost when its Pis change.
  */
 export function isHeardByRadio(device: Device | undefined): boolean {
   return device !== undefined && reachOf(device) === "radio";

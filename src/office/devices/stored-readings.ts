@@ -34,7 +34,7 @@ const STALE_MARGIN_MS = 15 * SECOND_MS;
  * that charts can place it.
  */
 const CLOCK_GAP_MS_MAX = SECOND_MS;
-/** Another Pi can write a time from which nobody could count on. */
+/** An invalid time in another Pi's entry must not make this Pi's next write fail. */
 const SPAN_MS_MAX = 3_650 * DAY_MS;
 
 /** The age at which a reading is stale. Usually its Pi says so sooner, or is silent itself. */

@@ -128,7 +128,7 @@ const memoryOf = oncePer(
 
 /**
  * The Pis to which a chain of links leads, and `self`. A link counts if both ends publish it, so
- * that a hacked Pi can't bring just any dead one back to life.
+ * that the outdated row of one Pi does not keep a stopped or dead Pi in contact.
  */
 function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
   const memory = memoryOf(replica);

@@ -126,7 +126,7 @@ export class MeshStatus implements Service {
     return mesh.clones.found().map((id) => fault("identity-shared", { pi: this.named(id) }));
   }
 
-  /** A node that floods or forges entries may have been taken over. */
+  /** A node that writes too much or sends invalid messages has a bug or broken hardware. */
   private conductFaults(): readonly Fault[] {
     const { intake, scores } = this.context.overlay;
     const flooding = intake.budgets.flooding(this.nowMs());
@@ -142,7 +142,7 @@ export class MeshStatus implements Service {
     return nodeViews(replica, self, this.nowMs(), this.arrivals());
   }
 
-  /** Any Pi can call itself like another one. Only then does the id have to tell them apart. */
+  /** Two Pis can have the same name. Only then does the id have to tell them apart. */
   private named(id: NodeId): string {
     const { replica } = this.context;
     const name = nodeName(replica, id);

@@ -116,7 +116,7 @@ export function nodeRoom(replica: Replica, id: NodeId): string {
 
 /**
  * The names of all nodes. If several living nodes have one name, only the first that used it keeps
- * it, so that no node can pretend to be another one.
+ * it, so that people can tell them apart, for example when their SD cards come from one image.
  */
 function nodeNames(
   replica: Replica,

@@ -70,7 +70,7 @@ export class OfficeTime {
 
 /**
  * The time by which links and join codes end: the later of the office's and this Pi's own. So a
- * hacked Pi that sets the office's time back revives none.
+ * wrong clock on another Pi, which can set the office's time back, revives none.
  */
 export function wallMsForEnds(context: ClockContext): Millis {
   return Math.max(officeWallMs(context), context.clock.wallMs());

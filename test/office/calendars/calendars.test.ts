@@ -108,17 +108,17 @@ test("bookings are unknown while no clock is set, and if they were read with a w
   assert.notEqual((await shown())?.updated_at, null);
 });
 
-test("the bookings of a hacked Pi end when it is unplugged, whatever their date", async (context) => {
+test("the bookings of a Pi with a wrong clock end when it is unplugged, whatever their date", async (context) => {
   const { office, running, goTo, shown, rows } = await withCalendar(context, 3, [MEETING]);
   // The lowest id wins a tie.
-  const [hacked] = running().sort((one, other) => (one.host.id < other.host.id ? -1 : 1));
-  assert.ok(hacked);
-  hacked.use(calendarsFeature).fetcher.stop();
+  const [ahead] = running().sort((one, other) => (one.host.id < other.host.id ? -1 : 1));
+  assert.ok(ahead);
+  ahead.use(calendarsFeature).fetcher.stop();
   const row = { feed: rows()[0]?.value.feed ?? "", updatedMs: WALL_MS_MAX, untilMs: WALL_MS_MAX };
-  bookingsTable.set(hacked.context, "lab", { ...row, bookings: [], problem: undefined });
+  bookingsTable.set(ahead.context, "lab", { ...row, bookings: [], problem: undefined });
   await goTo(9);
   assert.equal((await shown())?.bookings.length, 0);
-  hacked.kill();
+  ahead.kill();
   await office.run(45 * SECOND_MS);
   assert.equal((await shown())?.bookings.length, 1);
 });

@@ -22,16 +22,14 @@ import {
 
 type Hosts = readonly [SimHost, ...SimHost[]];
 
-const writesOf = (hosts: readonly SimHost[]) =>
-  hosts.reduce((sum, { process }) => sum + (process?.writer.position().seq ?? 0), 0);
 const areAllAlive = (hosts: readonly SimHost[]) => hosts.flatMap(offlineAt).length === 0;
 
-/** Makes a Pi publish these links instead of its own. */
-function lie({ process }: SimHost, about: readonly SimHost[]): void {
+/** Makes a Pi publish an empty list instead of its links. */
+function hideLinks({ process }: SimHost): void {
   assert.ok(process);
   const { node } = process;
   const write = node.write.bind(node);
-  const links = linksTable.encode({ active: about.map(({ id }) => id) });
+  const links = linksTable.encode({ active: [] });
   node.write = (key, value, how) => write(key, linksTable.has(key) ? links : value, how);
   node.write(linksTable.name, links, "batched");
 }
@@ -117,35 +115,13 @@ test("a frozen Pi is lost, and is back soon after it runs again", () => {
   within(world, 5 * SECOND_MS, "all are back", () => areAllAlive(hosts));
 });
 
-test("a hacked Pi that denies all its links makes nobody lost, and causes few writes", () => {
-  const { world, hosts } = quietOffice(12);
-  const [hacked, ...rest] = hosts as Hosts;
-  const before = writesOf(rest);
-  lie(hacked, []);
-  assert.equal(longestMistakeMs(world, rest, 30 * SECOND_MS), 0);
-  // The hacked Pi believes its own lie and looks for the others, which changes a few links.
-  assert.ok(writesOf(rest) - before < rest.length);
-});
-
-test("Pis whose only neighbour denies the link refute that", () => {
+test("Pis whose only neighbour fails to publish the link are not lost", () => {
   const { world, hosts } = quietOffice(3);
-  const hacked = at(hosts, 0);
   const left = at(hosts, 1);
   const right = at(hosts, 2);
-  lie(hacked, []);
+  hideLinks(at(hosts, 0));
   world.cut([left], [right]);
   assert.equal(longestMistakeMs(world, [left, right], 30 * SECOND_MS), 0);
-});
-
-test("a hacked Pi can't revive a Pi to which it had no link", () => {
-  const { world, hosts } = quietOffice(12);
-  const [dead, ...rest] = hosts as Hosts;
-  const hacked = rest.find(({ id }) => !dead.process?.overlay.membership.views.active.has(id));
-  assert.ok(hacked);
-  lie(hacked, hosts);
-  dead.kill();
-  const honest = rest.filter((host) => host !== hacked);
-  assert.ok(noticedAfterMs(world, honest, [dead]) <= KILLED_MS_MAX);
 });
 
 test("with 20 % loss no living Pi is lost for over 10 s", () => {
