@@ -35,12 +35,12 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   dashboard: ["api"],
   cli: ["feature", "config", "api", "firmware-bridge", "trust", "integrations", "doctor", "mcp"],
 };
-/** Programs that read the API. Of the features they import only schemas, changes and `shared`. */
+/** Programs that read the API. Of the features they import only schemas and `shared`. */
 const READERS = ["dashboard", "cli", "mcp"];
 /** The features in the order of their list. A folder of `office` may import only earlier ones. */
 const OFFICE = [
   ...readFileSync(join(ROOT, "src/daemon/features.ts"), "utf8").matchAll(/^ {2}(\w+)Feature,$/gm),
-].map(([, name]) => name);
+].map(([, name = ""]) => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`));
 /** The folders of the page: general parts, the connection, the views of the features, the app. */
 const DASHBOARD = [
   "browser",
@@ -137,8 +137,9 @@ function forbiddenImports(all: readonly Source[]): readonly string[] {
     const from = folderOf(source.path);
     const allowed = from === "" ? undefined : ["base", from, ...(TABLE[from] ?? [])];
     const isAllowed = (target: string) => {
-      const isShared = /\/(schemas\.ts|changes\.ts|shared\/.*)$/.test(target);
-      if (source.path.startsWith("src/api/client/") && isShared) return true;
+      const isShared = /\/(schemas\.ts|shared\/.*)$/.test(target);
+      // Readers change the office only through the REST API.
+      if (READERS.includes(from) && /\/(base\/change|changes)\.ts$/.test(target)) return false;
       // It has only the types of the functions that `main.ts` hands to the commands.
       if (source.path === "src/cli/deps.ts" && /^src\/(daemon|demo)\//.test(target)) return true;
       if (READERS.includes(from) && isShared) return true;
@@ -310,6 +311,9 @@ test("each rule finds what it is for", () => {
     forbiddenImports(bad("src/config/a.ts", 'import "#integrations/b/settings"')).length,
     1,
   );
+  for (const target of ["#base/change", "#office/rooms/changes", "#trust/members/changes"]) {
+    assert.equal(forbiddenImports(bad("src/cli/a.ts", `import "${target}"`)).length, 1, target);
+  }
   for (const text of ['import a from "node:fs"', "Date.now()", "Math.random()", "setTimeout(f)"]) {
     assert.notEqual(impurities(bad("src/mesh/protocol/a.ts", text)).length, 0, text);
   }

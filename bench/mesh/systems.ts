@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mintCertificates } from "#trust/keys/certificate";
-import { makeRootKey } from "#trust/keys/root-key";
+import { newOfficeKey } from "#trust/keys/office-key";
 import { enrol } from "#trust/members/enrol";
 import { ROOT } from "../../test/support/repository.ts";
 import { MINT, SERVICE_ENV } from "../service.ts";
@@ -64,10 +64,10 @@ export const WATERCOOLER: System = {
   env: SERVICE_ENV,
   // As on Pis that ran before: each has its key, its membership and its certificate.
   async prepare({ folder, count }) {
-    const { root } = makeRootKey();
+    const office = newOfficeKey();
     const places = Array.from({ length: count }, (_, index) => {
       const dataDir = join(folder, String(index));
-      return { dataDir, identity: enrol(dataDir, root, [`pi-${index}`], index) };
+      return { dataDir, identity: enrol(dataDir, office, [`pi-${index}`], index) };
     });
     await mintCertificates(places, MINT);
     return "";

@@ -42,7 +42,7 @@ const VALUES: Readonly<Partial<Record<Kind, number>>> = {
   light: 300,
 };
 const KINDS = Object.keys(VALUES) as readonly Kind[];
-const ENTRY_DOMAIN = utf8("watercooler entry 1\0");
+const ENTRY_DOMAIN = utf8("watercooler entry 2\0");
 const EVERY_MS = 10_000;
 /** Errors of the clocks and the way through the mesh delay an entry by up to this. */
 const DELAY_MS_MAX = 50;

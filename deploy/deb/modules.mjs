@@ -15,11 +15,8 @@ export const SQLITE = {
 };
 /** Packages that are needed for compiling only. */
 const NOT_LOADED = /^(?:nan|node-addon-api|typescript|@types\/.*)$/;
-/** Packages that are bundled into the dashboard. The commands use some of them too. */
-const IN_PAGE = [
-  ...["preact", "uplot", "@noble/ed25519", "@noble/hashes", "@scure/bip39"],
-  ...["core", "language-common", "language-en", "language-pt-br"].map((one) => `@zxcvbn-ts/${one}`),
-];
+/** Packages that are bundled into the dashboard. */
+const IN_PAGE = ["preact", "uplot"];
 /** Types, source maps, sources and texts. The licences are in the copyright file. */
 const DROPPED_ENDS = new Set([
   ...[".ts", ".mts", ".cts", ".map", ".tsbuildinfo", ".flow", ".md", ".markdown", ".txt", ".yml"],

@@ -145,6 +145,14 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
   }
 
   const { name, pi, room, offsets, ...own } = parsed.output;
+
+  // The schema skips keys such as `__proto__`, but the settings are stored as they were written.
+  const written = Object.keys((settings as { offsets?: object }).offsets ?? {});
+  const skipped = written.find((key) => !Object.hasOwn(offsets ?? {}, key));
+  if (skipped !== undefined) {
+    return err({ place: ["offsets", skipped], detail: "it must be a kind, such as temperature" });
+  }
+
   const role = roleOf(own.platform);
   const named = { ...own, name: id };
   const config = role === "output" ? completeOutput(named as never) : complete(named);

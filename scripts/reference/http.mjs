@@ -125,15 +125,15 @@ const SOCKET = "/var/lib/watercooler/api-8080.sock";
 const NEEDS = {
   view: "",
   use: "",
-  push: " Needs a link with the role `push`, or root.",
-  administrator: " Needs an administrator, or root.",
+  push: " Needs an API token with the role `push`, or root.",
+  admin: " Needs an administrator, an API token with the role `admin`, or root.",
   root: " Needs root.",
 };
-const needsText = ({ security = [] }) => NEEDS[security[1]?.key[0]] ?? "";
+const needsText = ({ security = [] }) => NEEDS[security.at(-1)?.token[0]] ?? "";
 
 /**
  * A curl command that works on a Pi. `test/api/http-examples.slow.test.ts` runs them all. Undefined
- * for a body that needs a signature.
+ * for a body without an example.
  */
 function exampleText(method, path, operation, schemas) {
   const { parameters = [], requestBody } = operation;
@@ -157,7 +157,7 @@ function exampleText(method, path, operation, schemas) {
   const options = isUsual ? [] : ["-X", method.toUpperCase()];
   // By default, a visitor may do all else that the role "use" may.
   if (method === "put" && path.startsWith("/v1/outputs/")) {
-    options.push("-H", '"Authorization: Bearer $SECRET"');
+    options.push("-H", '"Authorization: Bearer $TOKEN"');
   }
   if (requestBody !== undefined) {
     const { $ref } = requestBody.content["application/json"].schema;
@@ -242,11 +242,9 @@ export function httpReference({ info, paths, components }) {
     "# HTTP API",
     HTTP_GUIDE,
     info.description,
-    "The examples below work on the Pi itself. From another computer, use the Pi's name, such as " +
-      "`http://meeting-room-pi.local:8080`. There you can read and set targets, unless the " +
-      "office is closed. For more, make a " +
-      "[link](security.md#links) and send its secret: `Authorization: Bearer SECRET`. The page and the " +
-      "command line [sign each request](internals/trust.md#requests) instead, so that nobody can overhear a key.",
+    "The examples below work on the Pi itself, where `sudo` and the socket file make you an " +
+      "administrator. From another computer, leave out `sudo` and `--unix-socket`, use the Pi's " +
+      "name, such as `http://meeting-room-pi.local:8080`, and [send a token](#authentication).",
     "Each Pi describes all requests at `/openapi.json`. Open that in any OpenAPI client to try them.",
     "Errors are JSON (RFC 9457). `detail` says what to do. For refused changes, `errors` has " +
       "the `place` and `detail` of each wrong value. Every request can get these answers:",

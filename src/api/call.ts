@@ -1,12 +1,15 @@
 import * as v from "valibot";
+import { toHex, utf8 } from "#base/bytes/bytes";
+import { visibleJson } from "#base/text/visible-text";
 import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
-import { type Call, Refused } from "#feature/operation";
+import { type Call, Encoded, Refused } from "#feature/operation";
 import { explainIssue } from "#feature/schema-issue";
 import type { PathParams, Route } from "./http/router.ts";
 
 /** No document of the API is nearly this deep, and code that walks a deeper one can take long. */
 const DEPTH_MAX = 32;
+const ETAG_BYTES = 12;
 
 /** The input of an operation as it arrived. */
 export interface UncheckedInput {
@@ -29,7 +32,41 @@ export async function callOperation(
   const query = operation.query && checked(fields, operation.query);
   const body = operation.body && checkedBody(input.body, operation.body);
   const { headers = {} } = input;
-  return operation.run({ params, query, body, headers, caller, context }, feature);
+  const call = { params, query, body, headers, caller, context };
+  if (operation.versionOf === undefined && operation.location === undefined) {
+    return operation.run(call, feature);
+  }
+
+  const currentTag = () => entityTag(operation.versionOf?.(call, feature), context);
+  const condition = headers["if-match"];
+  if (operation.versionOf && operation.method !== "GET" && condition !== undefined) {
+    checkCondition(String(condition), currentTag());
+  }
+
+  // A PUT that creates its resource must say so (RFC 9110, section 9.3.4).
+  const isNew = operation.method === "PUT" && operation.versionOf && currentTag() === undefined;
+  const result = await operation.run(call, feature);
+  if (result === undefined || result instanceof Encoded) return result;
+
+  const tag = currentTag();
+  const location = operation.location?.(result);
+  return new Encoded("application/json", `${visibleJson(result)}\n`, {
+    ...(isNew && { status: 201 }),
+    headers: { ...(tag && { ETag: tag }), ...(location && { Location: location }) },
+  });
+}
+
+function entityTag(version: unknown, { hash }: FeatureContext): string | undefined {
+  if (version === undefined) return undefined;
+  return `"${toHex(hash(utf8(JSON.stringify(version))).subarray(0, ETAG_BYTES))}"`;
+}
+
+/** Checks `If-Match` (RFC 9110, section 13.1.1). A proxy that compresses makes a tag weak. */
+function checkCondition(condition: string, tag: string | undefined): void {
+  const accepted = condition.split(",").map((one) => one.trim().replace(/^W\//, ""));
+  if (tag !== undefined && (accepted.includes("*") || accepted.includes(tag))) return;
+
+  throw new Refused(412, "Somebody else has changed this in the meantime. Load it and try again.");
 }
 
 /** An empty value, as in `?room=&kind=`, is left out. */

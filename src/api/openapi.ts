@@ -1,8 +1,10 @@
 import { type ConversionConfig, type JsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import * as v from "valibot";
+import type { Need } from "#feature/caller";
 import type { Feature } from "#feature/feature";
 import type { LiveList } from "#feature/live-list";
 import type { Operation } from "#feature/operation";
+import { BODY_BYTES_MAX } from "./http/body.ts";
 import { apiOperations } from "./operations.ts";
 import * as apiSchemas from "./schemas.ts";
 
@@ -14,11 +16,30 @@ type Convert = (schema: v.GenericSchema) => JsonSchema;
 /** Answers that every operation can give. */
 const ANYWHERE: Readonly<Record<number, string>> = {
   400: "The request is not valid. `detail` says why.",
-  401: "The key is unknown, revoked or ended, or the request needs one.",
+  401: "The token is unknown, revoked or expired, or the request needs one.",
+  403: "The token's role is not enough, or the request comes from another website.",
   421: "Unknown host name.",
   429: "Too many requests from this address. `Retry-After` says when to try again.",
   500: "An error in the Pi. See its log.",
 };
+
+const IF_MATCH = {
+  name: "If-Match",
+  in: "header",
+  description: "The `ETag` of an earlier response. Send it to avoid overwriting a newer change.",
+  schema: { type: "string" },
+};
+
+const ETAG = {
+  description: "The version of the resource, for `If-Match`.",
+  schema: { type: "string" },
+};
+const LOCATION = {
+  description: "The path of the new resource.",
+  required: true,
+  schema: { type: "string" },
+};
+const RETRY_AFTER = { description: "The seconds to wait.", schema: { type: "integer" } };
 
 const CONFIG: ConversionConfig = {
   target: "draft-2020-12",
@@ -42,7 +63,8 @@ export function openApi(features: readonly Feature[]): object {
   };
   const paths: Record<string, Record<string, object>> = {};
   const tagged = [...features, { tag: "Integrations", operations: apiOperations }].flatMap(
-    ({ tag = "Other", operations = [] }) => operations.map((one: Operation) => ({ tag, one })),
+    ({ tag = "Other", operations = [] }) =>
+      operations.map((one: Operation) => ({ tag: one.tag ?? tag, one })),
   );
   for (const { tag, one } of tagged) {
     const methods = paths[one.path] ?? {};
@@ -64,11 +86,10 @@ export function openApi(features: readonly Feature[]): object {
     components: {
       schemas: toJsonSchemaDefs(documents, CONFIG),
       securitySchemes: {
-        key: {
+        token: {
           type: "http",
           scheme: "bearer",
-          description:
-            "The secret of a link, or a signature of this request. See the page on HTTP.",
+          description: "An API token, or the token of a session from `POST /v1/sessions`.",
         },
       },
     },
@@ -121,17 +142,28 @@ function describe(one: Operation, convert: Convert): object {
       return { name, in: "path", required: true, schema };
     }),
     ...(query === undefined ? [] : queryParameters(convert(query))),
+    ...(isConditional(one) ? [IF_MATCH] : []),
   ];
   return {
     summary,
     operationId: [method.toLowerCase(), ...words].join("_"),
     ...(parameters.length > 0 && { parameters }),
-    ...(needs !== "nothing" && { security: [{}, { key: [needs] }] }),
+    ...(needs !== "nothing" && { security: securityOf(needs) }),
     ...(body !== undefined && {
       requestBody: { required: true, content: { "application/json": { schema: convert(body) } } },
     }),
     responses: responses(one, convert),
   };
+}
+
+/** Visitors need no token to read and use the office, and root needs none on the socket file. */
+function securityOf(needs: Need): readonly object[] {
+  const token = { token: [needs] };
+  return needs === "admin" || needs === "push" ? [token] : [{}, token];
+}
+
+function isConditional({ method, versionOf }: Operation): boolean {
+  return method !== "GET" && versionOf !== undefined;
 }
 
 function queryParameters({ properties = {}, required = [] }: JsonSchema): readonly object[] {
@@ -157,24 +189,32 @@ function responses(one: Operation, convert: Convert): Record<string, object> {
     if (typeof answer !== "string") {
       return [status, { description: answer.says, content: contentOf(answer.returns) }];
     }
-    const content = Number(status) === one.status ? contentOf(one.returns) : error;
-    return [status, { description: answer, content }];
+    if (Number(status) < 400) {
+      const content = contentOf(one.returns);
+      return [status, { description: answer, headers: successHeaders(one), content }];
+    }
+
+    const headers = status === "429" ? { "Retry-After": RETRY_AFTER } : undefined;
+    return [status, { description: answer, headers, content: error }];
   });
   return Object.fromEntries(described);
+}
+
+function successHeaders({ location, versionOf, returns }: Operation): object | undefined {
+  if (location !== undefined) return { Location: LOCATION };
+  return versionOf !== undefined && returns !== undefined ? { ETag: ETAG } : undefined;
 }
 
 /** Answers that depend on what the operation needs. */
 function refusals(one: Operation): Readonly<Record<number, string>> {
   return {
-    ...((one.needs !== "nothing" || one.method !== "GET") && {
-      403: "The key may not do this, or another website has sent no valid link's secret.",
-    }),
     ...(one.method !== "GET" && {
       409: "Another Pi has the identity of this one.",
       507: "The disk is full or read-only.",
     }),
+    ...(isConditional(one) && { 412: "The resource no longer has the ETag in `If-Match`." }),
     ...(one.body !== undefined && {
-      413: "The body is over 64 KiB.",
+      413: `The body is over ${(one.bodyBytesMax ?? BODY_BYTES_MAX) / 1024} KiB.`,
       415: "The body is not JSON.",
       422: "The body is nested too deeply.",
     }),

@@ -29,7 +29,7 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
         'The WebSocket is open. After a message {"type":"show","rooms":["lab"]} of up to ' +
         "1 kB, the mesh and slow values of other rooms come only once a minute. A " +
         "message without the list of rooms ends this.",
-      403: "Another website has sent no valid link's secret.",
+      403: "Another website has sent no valid API token.",
       426: "The request is not a WebSocket.",
       503: "Too many WebSockets are open.",
     },
@@ -88,7 +88,6 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
 function apiOf(caller: Caller, running: RunningApi): CallerApi {
   return {
     get: (path) => running.callAs(caller, "GET", path),
-    change: async (changes) =>
-      void (await running.callAs(caller, "POST", "/v1/changes", { changes })),
+    send: (method, path, body) => running.callAs(caller, method, path, body),
   };
 }

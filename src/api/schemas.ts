@@ -4,8 +4,8 @@ import { described, list, optionalField, wholeNumber } from "#feature/fields";
 const mistake = v.object({
   place: described(
     list(v.string()),
-    "The parts of the key of the change, then the keys inside its value, such as " +
-      '`["device", "door", "pin"]` or `["setting", "mqtt", "url"]`.',
+    "The path of the wrong value. For a device, room or setting it begins with the resource, " +
+      'as in `["device", "door", "pin"]` or `["setting", "mqtt", "url"]`.',
   ),
   detail: described(v.string(), "What is wrong, in English."),
   type: optionalField(v.string(), "The kind of mistake, such as `missing` or `time-range`."),

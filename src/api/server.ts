@@ -10,9 +10,9 @@ import { AddressLimits, CONNECTIONS_MAX } from "./auth/address-limits.ts";
 import { markAsRoot } from "./auth/authorize.ts";
 import { ApiApp } from "./http/app.ts";
 import { OwnNamesReader } from "./http/own-names.ts";
-import { ownerSocket } from "./http/owner-socket.ts";
 import { handleInTurn } from "./http/pipelining.ts";
 import { closeWithProblem } from "./http/problems.ts";
+import { rootSocket } from "./http/root-socket.ts";
 import type { Live } from "./live/live.ts";
 import type { ApiOptions, HttpsListener } from "./options.ts";
 
@@ -118,7 +118,7 @@ export class ApiServer implements Service {
     const { dataDir, context } = this.options;
     if (dataDir === undefined) return;
     const { port } = splitListen(this.plain ?? this.encrypted ?? "");
-    const path = ownerSocket(dataDir, port);
+    const path = rootSocket(dataDir, port);
     const server = privateServer(this.sockets);
     attach(server, app);
     try {

@@ -4,25 +4,22 @@ import type { IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
 import { connect } from "node:net";
 import * as v from "valibot";
-import type { Session } from "#api/client/access";
-import type { Key } from "#api/client/keys";
 import { problemSchema } from "#api/schemas";
-import type { Change } from "#base/change";
 import { EXIT, ExitError } from "#base/exit";
-import type { NodeId } from "#base/id";
 import type { InputMistake } from "#base/settings/mistake";
 import { parseJson } from "#base/text/json";
 import { visibleDocument } from "#base/text/visible-text";
 import { type AccessDocument, accessSchema } from "#office/access/schemas";
 import { PinnedAddress } from "./pinned-address.ts";
-import { hasKeyboard } from "./prompt.ts";
 
 /** Enough for a Pi under load. */
 const ANSWER_MS_MAX = 10_000;
-/** For these, a Pi may read its whole package from the card, or the history of all rooms. */
+/** These take longer, because a Pi reads or stores a lot, or has other passwords to check first. */
 const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = {
   "/v1/installer": 60_000,
   "/v1/history": 30_000,
+  "/v1/office-file": 120_000,
+  "/v1/sessions": 30_000,
 };
 /** Larger than any answer of a mesh with 200 nodes. */
 const ANSWER_MB_MAX = 32;
@@ -51,12 +48,12 @@ export function emptyIfFailed(error: unknown): [] {
 }
 
 interface ClientOptions {
-  /** The key that the command was given. It is asked for once, before the first request. */
-  key?(office: () => Promise<NodeId>): Promise<Key | undefined>;
-  /** Asks the person at the terminal for her name and password. */
-  signIn?(office: NodeId): Promise<Key>;
-  /** Set if the Pi runs on this machine, and this user may open its socket file. */
-  readonly root?: { readonly dataDir: string; readonly socket: string } | undefined;
+  /** The session token or API token that the command was given. */
+  readonly token?: string | undefined;
+  /** The token that `watercooler login` saved for this address, and the office that issued it. */
+  readonly login?: { readonly office: string; readonly token: string } | undefined;
+  /** The path of the Pi's socket file, if the Pi runs on this machine. */
+  readonly socket?: string | undefined;
   /** The status line of a Pi on this machine that waits to join an office. */
   waitsFor?(): string | undefined;
 }
@@ -67,7 +64,6 @@ interface Exchange {
   readonly path: string;
   readonly method: Method;
   readonly body?: string | undefined;
-  readonly authorization?: string | undefined;
   readonly accept?: string;
 }
 
@@ -78,9 +74,7 @@ interface Answer {
 
 /** A client for the API of one node. Every failure is an ExitError. */
 export class NodeClient {
-  private key: Promise<Key | undefined> | undefined;
-  private signedIn: Promise<Key> | undefined;
-  private officeId: NodeId | undefined;
+  private token: Promise<string | undefined> | undefined;
 
   constructor(
     readonly base: string,
@@ -89,63 +83,37 @@ export class NodeClient {
     readonly address = new PinnedAddress(),
   ) {}
 
-  /** The data folder of the Pi, if this user is its root. */
-  get rootFolder(): string | undefined {
-    return this.options.root?.dataDir;
-  }
-
   /** The path of the Pi's socket file, if this user can open it. */
   async rootSocket(): Promise<string | undefined> {
-    const socket = this.options.root?.socket;
+    const { socket } = this.options;
     return socket !== undefined && (await isOpen(socket)) ? socket : undefined;
   }
 
-  /** A client for the same Pi with another key. */
-  with(key: Key): NodeClient {
-    const { root } = this.options;
-    const options = { root, key: async () => key };
-    const client = new NodeClient(this.base, this.signal, options, this.address);
-    client.officeId = this.officeId;
-    return client;
+  /** A client for the same Pi with another token, or without one. It ignores the saved login. */
+  withToken(token: string | undefined): NodeClient {
+    const options = { ...this.options, token, login: undefined };
+    return new NodeClient(this.base, this.signal, options, this.address);
   }
 
   access(): Promise<AccessDocument> {
-    return this.get(ACCESS_PATH, accessSchema);
+    return this.get("/v1/access", accessSchema);
   }
 
-  /** The office's id. It needs no key. The first answer stays, because the key belongs to it. */
-  async office(): Promise<NodeId> {
-    const office = this.officeId ?? ((await this.openAccess()).office as NodeId);
-    this.officeId ??= office;
-    return this.officeId;
+  /** The `Authorization` header of all requests. It is undefined without a token. */
+  async authorization(): Promise<string | undefined> {
+    this.token ??= this.findToken();
+    const token = await this.token;
+    return token === undefined ? undefined : `Bearer ${token}`;
   }
 
-  /** Changes data of the office: signed with the key, or else as root or as a visitor. */
-  change(changes: readonly Change[]): Promise<void> {
-    return this.orSignIn(async () => {
-      if (await this.ownKey()) return (await steps()).change(await this.session(), changes);
-      const unsigned = changes.map(({ key, value }) => ({ key, value }));
-      await this.sendOnce("POST", "/v1/changes", { changes: unsigned });
-    });
-  }
+  private async findToken(): Promise<string | undefined> {
+    const { token, login } = this.options;
+    // Root needs no login, and one that has expired must not get in its way.
+    if (token !== undefined || login === undefined || (await this.rootSocket())) return token;
 
-  /** For steps that need a key. Root on the first Pi has the recovery key until it is saved. */
-  async session(): Promise<Session> {
-    const office = await this.office();
-    const key = (await this.ownKey()) ?? (await this.recoveryKey()) ?? (await this.signIn());
-    if (key === undefined) throw new ExitError(EXIT.notAllowed, `you are not signed in: ${LOGIN}`);
-    const client = this.with(key);
-    return { office, key, send: (method, path, body) => client.sendOnce(method, path, body) };
-  }
-
-  /** The `Authorization` header of a request; undefined without a key. */
-  async authorization(method: string, path: string, body = ""): Promise<string | undefined> {
-    const key = await this.ownKey();
-    if (key === undefined) return undefined;
-    const { bearerFor } = await import("#api/client/bearer");
-    const { pathname, search } = new URL(this.base + path);
-    const { challenge } = await this.openAccess();
-    return `Bearer ${bearerFor(key, challenge, { method, target: pathname + search, body })}`;
+    // On another network, the same address can belong to another office.
+    const { office } = await this.withToken(undefined).access();
+    return office === login.office ? login.token : undefined;
   }
 
   /** The unchecked answer, for `--json`. Sends a POST request if there is a body. */
@@ -162,53 +130,20 @@ export class NodeClient {
   }
 
   /** The answer; undefined if it has no content. */
-  send(method: Method, path: string, body?: object): Promise<unknown> {
-    return this.orSignIn(() => this.sendOnce(method, path, body));
-  }
-
-  /** Repeats refused work once, if a person at the terminal can sign in. */
-  private async orSignIn<T>(work: () => Promise<T>): Promise<T> {
-    const hadKey = (await this.ownKey()) !== undefined;
-    try {
-      return await work();
-    } catch (error) {
-      if (hadKey || !(error instanceof ApiError) || error.code !== EXIT.notAllowed) throw error;
-      if (await this.signIn()) return work();
-      throw new ApiError(error.status, `${error.message} (${LOGIN})`);
-    }
-  }
-
-  private ownKey(): Promise<Key | undefined> {
-    this.key ??= this.options.key?.(() => this.office());
-    return this.signedIn ?? this.key ?? Promise.resolve(undefined);
-  }
-
-  private async signIn(): Promise<Key | undefined> {
-    const { signIn } = this.options;
-    if (signIn !== undefined && hasKeyboard()) this.signedIn ??= this.office().then(signIn);
-    return this.signedIn;
-  }
-
-  private async recoveryKey(): Promise<Key | undefined> {
-    const { keptRootSeed } = await import("#trust/keys/root-key-file");
-    const seed = this.rootFolder && keptRootSeed(this.rootFolder);
-    return seed ? (await import("#api/client/keys")).keyOfSeed(seed) : undefined;
-  }
-
-  private async sendOnce(method: Method, path: string, body?: object): Promise<unknown> {
-    const { status, text } = await this.fetch({ path, method, body: JSON.stringify(body) });
+  async send(method: Method, path: string, body?: object): Promise<unknown> {
+    const { status, text } = await this.exchange({ path, method, body: JSON.stringify(body) });
     const document = parseJson(text);
     // A degraded Pi answers with 503 and its problems.
     const isHealth = path === "/v1/health" && Object(document).problems !== undefined;
     const isAnswer = (status >= 200 && status < 300) || (status === 503 && isHealth);
-    if (!isAnswer) throw new ApiError(status, this.explain(status, document), errorsIn(document));
+    if (!isAnswer) throw this.refusal(path, status, document);
     if (document === undefined && status !== 204) throw this.unexpected(path);
     return document;
   }
 
   async csv(path: string): Promise<string> {
-    const { status, text } = await this.fetch({ path, method: "GET", accept: "text/csv" });
-    if (status !== 200) throw new ApiError(status, this.explain(status, parseJson(text)));
+    const { status, text } = await this.exchange({ path, method: "GET", accept: "text/csv" });
+    if (status !== 200) throw this.refusal(path, status, parseJson(text));
     return text;
   }
 
@@ -217,6 +152,13 @@ export class NodeClient {
     const parsed = v.safeParse(schema, visibleDocument(document));
     if (!parsed.success) throw this.unexpected(path);
     return parsed.output as v.InferOutput<S>;
+  }
+
+  private refusal(path: string, status: number, document: unknown): ApiError {
+    const needsLogin =
+      status === 401 && this.options.token === undefined && path !== "/v1/sessions";
+    const message = this.explain(status, document) + (needsLogin ? ` ${SIGN_IN_HINT}` : "");
+    return new ApiError(status, message, errorsIn(document));
   }
 
   private explain(status: number, document: unknown): string {
@@ -240,19 +182,9 @@ export class NodeClient {
     return new ExitError(EXIT.failed, message);
   }
 
-  private async openAccess(): Promise<AccessDocument> {
-    const { status, text } = await this.exchange({ path: ACCESS_PATH, method: "GET" });
-    if (status !== 200) throw new ApiError(status, this.explain(status, parseJson(text)));
-    return this.checked(ACCESS_PATH, parseJson(text), accessSchema);
-  }
-
-  private async fetch(request: Exchange): Promise<Answer> {
-    const authorization = await this.authorization(request.method, request.path, request.body);
-    return this.exchange({ ...request, authorization });
-  }
-
   private async exchange(exchange: Exchange): Promise<Answer> {
-    const { path, method, body, authorization, accept = "application/json" } = exchange;
+    const { path, method, body, accept = "application/json" } = exchange;
+    const authorization = await this.authorization();
     const socketPath = await this.rootSocket();
     const url = new URL(this.base + path);
     const isSecure = url.protocol === "https:" && socketPath === undefined;
@@ -290,10 +222,7 @@ export class NodeClient {
   }
 }
 
-const ACCESS_PATH = "/v1/access";
-const LOGIN = 'run "watercooler login", or set WATERCOOLER_NAME and WATERCOOLER_PASSWORD';
-
-const steps = () => import("#api/client/access");
+const SIGN_IN_HINT = 'Run "watercooler login", set WATERCOOLER_TOKEN, or use sudo on a Pi.';
 
 /** False for the socket file of another user, and for one that a killed process has left. */
 function isOpen(path: string): Promise<boolean> {

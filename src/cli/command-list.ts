@@ -61,14 +61,18 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
     }),
   ],
   Access: [
-    inFile(() => import("./commands/access/access.ts"), {
-      access: "list, add or remove administrators and links, and show who changed what",
-    }),
     inFile(() => import("./commands/access/login.ts"), {
-      login: "sign in on this computer, as an administrator or with a link",
+      login: "sign in on this computer, as an administrator or with an API token",
+      logout: "sign out on this computer",
     }),
-    inFile(() => import("./commands/access/recovery-key.ts"), {
-      "recovery-key": "save the recovery key, or name a new owner with it",
+    inFile(() => import("./commands/access/admin.ts"), {
+      admin: "list, add, rename and remove administrators, or reset a password",
+    }),
+    inFile(() => import("./commands/access/token.ts"), {
+      token: "list, create and revoke API tokens and share links",
+    }),
+    inFile(() => import("./commands/access/audit-log.ts"), {
+      "audit-log": "show who changed what, and through which Pi",
     }),
   ],
   "Add, update and remove Pis": [

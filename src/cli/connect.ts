@@ -4,8 +4,10 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
 import { isLoopback } from "#api/auth/origin-check";
-import { ownerSocket } from "#api/http/owner-socket";
+import { rootSocket } from "#api/http/root-socket";
+import { EXIT, ExitError } from "#base/exit";
 import { statOf, textOrEmpty } from "#base/optional-file";
+import { readInput } from "#base/settings/read-input";
 import { parseJson } from "#base/text/json";
 import { chosenPorts } from "#config/chosen-ports";
 import { waitingLine } from "#trust/joining/waiting-file";
@@ -17,19 +19,17 @@ import { NODE_DEFAULT, nodeUrl } from "./node-url.ts";
 export interface NodeApiOptions {
   readonly node?: string;
   readonly json?: true;
-  /** A link or its secret, or `@FILE` to read it from a file. */
-  readonly link?: string;
+  /** An API token or a share link, or `@FILE` to read either from a file. */
+  readonly token?: string;
   /** The data folder of a Pi on this machine. */
   readonly data?: string;
 }
 
-/** The file of `watercooler login`. On a Pi it has no `secret` of an administrator. */
-const loginSchema = v.object({
-  node: v.string(),
-  office: v.string(),
-  name: v.optional(v.string()),
-  secret: v.optional(v.string()),
-});
+/** Tokens and share links are much shorter. */
+const TOKEN_FILE_BYTES_MAX = 4_096;
+
+/** The file of `watercooler login`. Its token is only ever sent to this address and this office. */
+const loginSchema = v.object({ node: v.string(), office: v.string(), token: v.string() });
 export type SavedLogin = v.InferOutput<typeof loginSchema>;
 
 export function loginFile({ env, homedir }: CliDeps): string {
@@ -37,44 +37,50 @@ export function loginFile({ env, homedir }: CliDeps): string {
 }
 
 /** A client for the Pi that the options name, else the environment or the login, else this one. */
-export function apiClient(deps: CliDeps, { node, link, data }: NodeApiOptions): NodeClient {
+export function apiClient(deps: CliDeps, { node, token, data }: NodeApiOptions): NodeClient {
   const { env } = deps;
   const saved = savedLogin(deps);
   const named = node ?? (data && urlIn(data)) ?? (env.WATERCOOLER_NODE || saved?.node);
   const base = nodeUrl(named || adHocUrl(deps) || NODE_DEFAULT);
   const port = Number(new URL(base).port);
   const folders = data ? [data] : isThisMachine(base) ? dataFolders(deps) : [];
-  const dataDir = folders.find((folder) => changedMs(ownerSocket(folder, port)) > 0);
-  // Imported when needed, because most commands run without a key.
-  const credentials = () => import("./credentials.ts");
+  const dataDir = folders.find((folder) => changedMs(rootSocket(folder, port)) > 0);
+  const given = token ?? (env.WATERCOOLER_TOKEN || undefined);
   return new NodeClient(base, deps.signal, {
-    root: dataDir === undefined ? undefined : { dataDir, socket: ownerSocket(dataDir, port) },
+    token: given === undefined ? undefined : parseToken(given),
+    login: saved?.node === base ? saved : undefined,
+    socket: dataDir === undefined ? undefined : rootSocket(dataDir, port),
     waitsFor: () => folders.map(waitingLine).find((line) => line !== undefined),
-    async key(office) {
-      const given = link ?? env.WATERCOOLER_LINK;
-      const { WATERCOOLER_NAME: name, WATERCOOLER_PASSWORD: password } = env;
-      if (given) return (await credentials()).keyOfLink(given);
-      if (name) return (await credentials()).signIn(await office(), name, password);
-      if (saved?.secret === undefined || saved.office !== (await office())) return undefined;
-      return (await credentials()).keyOfLink(saved.secret);
-    },
-    signIn: async (office) =>
-      (await credentials()).signIn(office, saved?.office === office ? saved.name : undefined),
   });
 }
 
-/** Whether a Pi runs on this machine, or has run here. */
-export function isOnPi(deps: CliDeps, base: string): boolean {
-  return isThisMachine(base) || dataFolders(deps).some((folder) => changedMs(folder) > 0);
+/** The token in a text that is a token, a share link, or `@FILE`. Throws an ExitError. */
+export function parseToken(given: string): string {
+  const text = given.startsWith("@") ? readTokenFile(given.slice(1)) : given;
+  const [, token] = /(?:^|#token=)(wc[st]_\w+)$/.exec(text.trim()) ?? [];
+  if (token !== undefined) return token;
+
+  throw new ExitError(
+    EXIT.usage,
+    'This is not an API token. Tokens start with wct_, and "watercooler token create" prints one.',
+  );
+}
+
+function readTokenFile(path: string): string {
+  try {
+    return readInput(path, TOKEN_FILE_BYTES_MAX).toString();
+  } catch (error) {
+    throw new ExitError(EXIT.usage, `can't read ${path}: ${(error as Error).message}`);
+  }
 }
 
 /** The usual ones, because most commands don't read the configuration. */
-export function dataFolders({ env, homedir }: CliDeps): readonly string[] {
+function dataFolders({ env, homedir }: CliDeps): readonly string[] {
   const own = `${homedir}/.local/share/watercooler`;
   return [env.STATE_DIRECTORY || [], "/var/lib/watercooler", own].flat();
 }
 
-export function isThisMachine(base: string): boolean {
+function isThisMachine(base: string): boolean {
   const { hostname } = new URL(base);
   return isLoopback(hostname.replace(/^\[|\]$/g, "")) || hostname === "localhost";
 }
@@ -83,7 +89,7 @@ export function isThisMachine(base: string): boolean {
 function adHocUrl(deps: CliDeps): string | undefined {
   for (const folder of dataFolders(deps)) {
     const port = chosenPorts(folder)?.api;
-    if (port && changedMs(ownerSocket(folder, port)) > 0) return `http://127.0.0.1:${port}`;
+    if (port && changedMs(rootSocket(folder, port)) > 0) return `http://127.0.0.1:${port}`;
   }
 
   return undefined;
@@ -93,7 +99,7 @@ function adHocUrl(deps: CliDeps): string | undefined {
 function urlIn(folder: string): string | undefined {
   if (changedMs(`${folder}/.`) === 0) return undefined;
   const ports = readdirSync(folder).flatMap((name) => /^api-(\d+)\.sock$/.exec(name)?.[1] ?? []);
-  const madeMs = (port: string) => changedMs(ownerSocket(folder, Number(port)));
+  const madeMs = (port: string) => changedMs(rootSocket(folder, Number(port)));
   const [newest] = ports.sort((left, right) => madeMs(right) - madeMs(left));
   // A stopped node has no socket file, and another node must not answer in its place.
   const port = newest ?? chosenPorts(folder)?.api;
@@ -105,7 +111,8 @@ function changedMs(path: string): number {
   return statOf(path)?.mtimeMs ?? 0;
 }
 
-function savedLogin(deps: CliDeps): SavedLogin | undefined {
+/** The login that `watercooler login` has saved, if there is one. */
+export function savedLogin(deps: CliDeps): SavedLogin | undefined {
   const saved = parseJson(textOrEmpty(loginFile(deps)));
   return v.is(loginSchema, saved) ? saved : undefined;
 }

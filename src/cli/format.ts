@@ -89,3 +89,8 @@ export function roomTitle({ room, name }: { readonly room: string; readonly name
 export function forShell(text: string): string {
   return /^[\w@%+:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
+
+/** A title with indented lines under it. It is empty if there are no lines. */
+export function section(title: string, lines: readonly string[]): string {
+  return lines.length === 0 ? "" : `${title}\n${lines.map((line) => `  ${line}\n`).join("")}`;
+}

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { parseDuration } from "#base/time/duration";
+import { WALL_MS_MAX } from "#base/time/time";
 import type { Cli } from "./cli.ts";
 
 /**
@@ -43,7 +44,7 @@ export function apiCommand(command: Command, text: CommandText): Command {
       "--node <url>",
       "the Pi to ask (default: $WATERCOOLER_NODE, else the one on this machine)",
     )
-    .option("--link <link>", "a link, its secret or @FILE (default: $WATERCOOLER_LINK)")
+    .option("--token <token>", "an API token, or @FILE to read it (default: $WATERCOOLER_TOKEN)")
     .option("--data <folder>", "act as root of the Pi that runs here with this data folder");
 }
 
@@ -79,9 +80,16 @@ export function anyNumber(text: string): number {
   throw new InvalidArgumentError("it must be a number.");
 }
 
-/** The milliseconds of `--expires`. Throws an ExitError unless they are above 0. */
-export function lifetimeOf(text: string): number {
-  const durationMs = parseDuration(text);
-  if (durationMs !== undefined && durationMs > 0) return durationMs;
-  throw new ExitError(EXIT.usage, `"${text}" is not a duration: use 12h or 30d`);
+/**
+ * The time in RFC 3339 at which a duration such as "30d" ends. It counts from the office's time,
+ * because this computer's clock may be wrong. Throws an ExitError unless the duration is above 0.
+ */
+export async function expiryAfter(cli: Cli, duration: string): Promise<string> {
+  const durationMs = parseDuration(duration) ?? 0;
+  if (durationMs <= 0) {
+    throw new ExitError(EXIT.usage, `"${duration}" is not a duration: use 12h or 30d`);
+  }
+
+  const { time } = await cli.api.access();
+  return new Date(Math.min(Date.parse(time) + durationMs, WALL_MS_MAX)).toISOString();
 }

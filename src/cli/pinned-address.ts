@@ -4,8 +4,8 @@ import { isIP, type LookupFunction } from "node:net";
 type FindAddresses = (host: string) => Promise<LookupAddress[]>;
 
 /**
- * Keeps a command with one Pi. Any Pi answers to the office's name, but a signed request counts
- * only at the Pi that gave its challenge, and only that Pi is sure to show a change at once.
+ * Keeps a command with one Pi. Any Pi answers to the office's name, but only the Pi that took a
+ * change is sure to show it at once.
  */
 export class PinnedAddress {
   private addresses: Promise<LookupAddress[]> | undefined;

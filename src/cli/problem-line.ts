@@ -38,7 +38,6 @@ export function problemLine(problem: Problem, degrees: Degrees): string {
 
 /** Says that a reader's list of problems lacks the chores. Undefined if it has them. */
 export function missingChores(access: AccessDocument | undefined): string | undefined {
-  if (access === undefined || access.you.kind === "root") return undefined;
-  if (access.you.role === "administrator") return undefined;
+  if (access === undefined || access.you.role === "admin") return undefined;
   return 'Administrators see more problems: use sudo on a Pi, or "watercooler login".';
 }

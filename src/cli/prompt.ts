@@ -32,3 +32,11 @@ export async function readLine(question: string, typing: "shown" | "hidden"): Pr
   stderr.write("\n");
   throw new ExitError(EXIT.failed, "interrupted");
 }
+
+/** Asks a question if there is a terminal, and throws an ExitError unless the answer is yes. */
+export async function confirm(question: string): Promise<void> {
+  if (!hasKeyboard()) return;
+
+  const answer = await readLine(`${question} [y/N]`, "shown");
+  if (!/^y(es)?$/i.test(answer.trim())) throw new ExitError(EXIT.failed, "Nothing was changed.");
+}

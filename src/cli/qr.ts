@@ -5,7 +5,7 @@ export function qr(text: string): string {
   return renderUnicodeCompact(text, { border: 2, ecc: "L" });
 }
 
-/** Tells the person who installed the first Pi how to become the office's owner. */
+/** Tells the person who installed the first Pi how to create the first administrator. */
 export function setupText(link: string): string {
   return `Open this link to set up your office. It works once:\n\n    ${link}\n\n${qr(link)}\n`;
 }

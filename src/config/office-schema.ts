@@ -391,6 +391,7 @@ const roomInFile = mapping({
   name: anyText,
   floor: anyText,
   building: anyText,
+  bookable: v.optional(v.boolean("true or false")),
   calendar: v.optional(v.string("the address of an iCalendar feed")),
   sensors: v.optional(v.record(oneOf(ROOM_KINDS), name, "a mapping of kinds to ids of devices")),
   thermostat: v.optional(

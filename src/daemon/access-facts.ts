@@ -6,7 +6,6 @@ import { accessFeature } from "#office/access/feature";
 import { networkFeature } from "#office/network/feature";
 import { nodesFeature } from "#office/nodes/feature";
 import { settingsFeature } from "#office/settings/feature";
-import { createVerifier, identityOfSeed } from "#trust/keys/identity";
 
 /** Tells the API what it must know about the office to decide who may do what. */
 export function accessFacts({ use }: FeatureContext): AccessFacts {
@@ -18,8 +17,6 @@ export function accessFacts({ use }: FeatureContext): AccessFacts {
     isInFurtherNetwork: (ip) =>
       access().networks.some((network) => isInSubnet(ip, network)) && !isOnOwnNetwork(ip),
     hostNames: () => access().host_names,
-    verify: createVerifier(),
-    signerOf: identityOfSeed,
     pageHosts: () => use(nodesFeature).list(),
   };
 }

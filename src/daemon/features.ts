@@ -1,6 +1,5 @@
 import { doctorFeature } from "#doctor/feature";
 import type { Feature } from "#feature/feature";
-import { WRITER_TABLES } from "#feature/writers";
 import { integrationsFeature } from "#integrations/feature";
 import type { KeyRules } from "#mesh/key-rules";
 import { TableSet } from "#mesh/tables/table-set";
@@ -14,6 +13,7 @@ import { historyFeature } from "#office/history/feature";
 import { networkFeature } from "#office/network/feature";
 import { silentNodes } from "#office/nodes/contact";
 import { nodesFeature } from "#office/nodes/feature";
+import { officeFileFeature } from "#office/office-file/feature";
 import { overviewFeature } from "#office/overview/feature";
 import { peopleFeature } from "#office/people/feature";
 import { reportFeature } from "#office/report/feature";
@@ -24,18 +24,15 @@ import { statusFeature } from "#office/status/feature";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import { updatesFeature } from "#office/updates/feature";
 import { membersFeature } from "#trust/members/feature";
-import type { TrustContext } from "#trust/trust-context";
 import type { BackupContext } from "./backup/database-copies.ts";
 import { backupFeature } from "./backup/feature.ts";
 import { addressFeature } from "./office-address.ts";
-
-type NodeForFeatures = TrustContext & BackupContext;
 
 /**
  * All features, in the order in which they are created and started. Each may use those above it.
  * Routes, permissions, `/openapi.json`, the live socket, health and metrics come from this list.
  */
-export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
+export const FEATURES: readonly Feature<unknown, BackupContext>[] = [
   nodesFeature,
   addressFeature,
   settingsFeature,
@@ -54,6 +51,7 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
   overviewFeature,
   alertsFeature,
   reportFeature,
+  officeFileFeature,
   askFeature,
   membersFeature,
   integrationsFeature,
@@ -62,10 +60,7 @@ export const FEATURES: readonly Feature<unknown, NodeForFeatures>[] = [
 ];
 
 /** All kinds of replicated data. */
-export const tables = new TableSet([
-  ...WRITER_TABLES,
-  ...FEATURES.flatMap(({ tables = [] }) => tables),
-]);
+export const tables = new TableSet(FEATURES.flatMap(({ tables = [] }) => tables));
 
 /** The rules of Watercooler's keys, the same for the daemon and the simulator. */
 export const keyRules: KeyRules = { tables, silentNodes };

@@ -11,7 +11,7 @@ import {
   saveMembership,
 } from "#trust/joining/enter-office";
 import { type Entering, type JoinWish, readJoinWish } from "#trust/joining/seek-office";
-import { dropRootKey } from "#trust/keys/root-key-file";
+import { setupCodeFile } from "#trust/keys/setup-code-file";
 import { isCodeOf } from "#trust/members/join-code";
 import { membershipPath, readMembership } from "#trust/members/membership-file";
 import { asOwner, namesIn } from "./backup/data-files.ts";
@@ -69,7 +69,7 @@ async function changeOffice(
   }
   try {
     if (office === undefined) return await enter(config, wish.value, ports);
-    return await leaveAndEnter(config, wish.value, isSame ? "same" : "other", ports);
+    return await leaveAndEnter(config, wish.value, ports);
   } catch (error) {
     return err(`can't change ${dataDir}: ${(error as Error).message}`);
   }
@@ -98,7 +98,6 @@ async function enter(
 async function leaveAndEnter(
   config: Config,
   wish: JoinWish | undefined,
-  office: "same" | "other",
   ports: EnterPorts,
 ): Promise<Result<Joined>> {
   const { dataDir } = config;
@@ -111,7 +110,7 @@ async function leaveAndEnter(
     if (!joined.ok) return joined;
     // The membership goes first and comes last. After a power cut, the Pi is in no office.
     rmSync(membershipPath(dataDir));
-    if (office === "other") dropRootKey(dataDir);
+    setupCodeFile(dataDir).delete();
     for (const name of [...KEY_FILES, STORE_FILE, `${STORE_FILE}-wal`, `${STORE_FILE}-shm`]) {
       rmSync(join(dataDir, name), { force: true });
     }

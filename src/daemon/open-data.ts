@@ -9,7 +9,7 @@ import { type EnterPorts, enterOffice } from "#trust/joining/enter-office";
 import { loadOrMintCertificate } from "#trust/keys/certificate";
 import { type Identity, loadOrCreateIdentity } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import type { Membership } from "#trust/members/membership-file";
+import { checkDataFormat, type Membership } from "#trust/members/membership-file";
 import { finishRestore } from "./backup/finish-restore.ts";
 
 export interface NodeData {
@@ -21,6 +21,12 @@ export interface NodeData {
 
 /** Opens the data folder. A node that is not in a mesh yet joins one first, or creates one. */
 export async function openData(config: Config, ports: EnterPorts): Promise<Result<NodeData>> {
+  const format = checkDataFormat(config.dataDir);
+  if (!format.ok) {
+    ports.refused?.();
+    return format;
+  }
+
   const opened = await openIdentity(config);
   if (!opened.ok) return opened;
   const { identity, certificatePem } = opened.value;

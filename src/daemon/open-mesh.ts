@@ -20,8 +20,8 @@ import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overl
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import type { WireOverrides } from "#mesh/wire-overrides";
 import { joinResponder } from "#trust/joining/join-messages";
+import { Admissions } from "#trust/members/admissions";
 import { encodeHello, judgeHello } from "#trust/members/hello";
-import { Members } from "#trust/members/members";
 import { type OpenedTrust, openTrust } from "#trust/open-trust";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
@@ -50,7 +50,7 @@ export interface OpenedMesh {
   readonly transport: LinkTransport;
   readonly discovery: DiscoverySources;
   readonly persistence: Persistence;
-  readonly members: Members;
+  readonly admissions: Admissions;
   readonly addresses: () => readonly Address[];
   readonly hardware?: Hardware;
 }
@@ -87,7 +87,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     certificatePem: data.certificatePem,
     listen: config.mesh.listen,
     log,
-    joinResponder: joinResponder(trust.mesh.id, (node, permit) => members.admit(node, permit)),
+    joinResponder: joinResponder(trust.mesh.id, (node, permit) => admissions.admit(node, permit)),
   });
   const transport = wire?.links(links) ?? links;
   const discovery = new DiscoverySources({
@@ -128,7 +128,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   const { node: mesh, replica, overlay, counters, persistence } = assembled;
   wire?.begin(mesh, replica);
   const context = { self, mesh, replica, clock, timers, random, log, counters };
-  const members: Members = new Members(context, trust);
+  const admissions: Admissions = new Admissions(context, trust);
   return {
     context,
     trust,
@@ -136,7 +136,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     transport,
     discovery,
     persistence,
-    members,
+    admissions,
     addresses,
     ...(ports.hardware && { hardware: ports.hardware }),
   };

@@ -11,18 +11,18 @@ import { certificateFaults } from "#config/https-certificate";
 import type { OfficeSettings } from "#config/office-schema";
 import type { Feature, FeatureContext, UpdaterFiles } from "#feature/feature";
 import { createFeatures } from "#feature/feature";
-import { ownerTable } from "#feature/writers";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { officeHostNames } from "#mesh/discovery/records";
 import type { MeshDriver } from "#mesh/driver";
 import { ONLY } from "#mesh/tables/keys";
 import { REMOVED } from "#mesh/tables/table";
+import { accessFeature } from "#office/access/feature";
 import { officeWallMs } from "#office/nodes/office-clock";
 import { settingsFeature } from "#office/settings/feature";
 import { zoneTable } from "#office/settings/tables";
 import { updatesFeature } from "#office/updates/feature";
 import type { EnterPorts } from "#trust/joining/enter-office";
-import { setupLink } from "#trust/keys/root-key";
+import { setupCodeFile } from "#trust/keys/setup-code-file";
 import { accessFacts } from "./access-facts.ts";
 import { diskFaults } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
@@ -30,7 +30,7 @@ import { withFreePorts } from "./free-ports.ts";
 import { addressFeature } from "./office-address.ts";
 import { type NodeData, openData } from "./open-data.ts";
 import { type MeshPorts, type OpenedMesh, openMesh } from "./open-mesh.ts";
-import { recoveryKeyFile } from "./recovery-key.ts";
+import { systemSecrets } from "./secrets.ts";
 import { workingParts } from "./service/working-file.ts";
 
 export interface RunningNode {
@@ -41,7 +41,7 @@ export interface RunningNode {
   urls(): readonly string[];
   /** The address that works as long as one Pi of the office runs. */
   officeUrl(): string | undefined;
-  /** The link that makes the first owner, if this Pi made the office and there is none yet. */
+  /** The link for creating the first administrator, if this Pi made the office and has none yet. */
   setupLink(): string | undefined;
   /** The office's `access.networks`. */
   networks(): readonly string[];
@@ -82,7 +82,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     data.value.store.close();
     return err(REMOVED);
   }
-  const { services, api, officeUrl, networks, working, isOnTrial } = await createNode(
+  const { services, api, officeUrl, networks, working, isOnTrial, setupLink } = await createNode(
     config,
     ports,
     data.value,
@@ -112,11 +112,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     networks,
     working,
     isOnTrial,
-    setupLink: () => {
-      const url = officeUrl() ?? api.urls()[0];
-      const hasOwner = ownerTable.get(opened.context.replica, ONLY) !== undefined;
-      return url === undefined || hasOwner ? undefined : setupLink(config.dataDir, url);
-    },
+    setupLink,
     storeAskedMs: () => opened.persistence.lastFlushMs,
     core: { node: mesh, counters },
     stop,
@@ -138,7 +134,8 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     updater: ports.updater,
     simulation: ports.simulation,
     meshId: trust.mesh.id,
-    recoveryKey: recoveryKeyFile(config.dataDir, trust.mesh.id),
+    setupCode: setupCodeFile(config.dataDir),
+    secrets: systemSecrets,
     boot: trust.identity.boot,
     store: data.store,
     hash: trust.mesh.key.hash,
@@ -147,6 +144,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     openBroker: new BrokerConnection(mqtt).open,
     joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
   });
+  context.run(opened.admissions);
   context.run({
     start: () => publishZone(context),
     faults: () => [
@@ -182,7 +180,8 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   const working = () => workingParts(context);
   const isOnTrial = () =>
     context.use(updatesFeature).updates.status?.trial?.version === ports.version;
-  return { services, api, officeUrl: context.officeUrl, networks, working, isOnTrial };
+  const setupLink = () => context.use(accessFeature).setup.link();
+  return { services, api, officeUrl: context.officeUrl, networks, working, isOnTrial, setupLink };
 }
 
 /** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */

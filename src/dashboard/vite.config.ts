@@ -23,17 +23,12 @@ function compress(): Plugin {
   };
 }
 
-/**
- * Lists the scripts and styles. The open page fetches them all, in case its Pi dies. The word lists
- * for new passwords are left out: they are larger than all the rest, and few people need them.
- */
+/** Lists the scripts and styles. The open page fetches them all, in case its Pi dies. */
 const listFiles: Plugin = {
   name: "list-files",
   enforce: "post",
   generateBundle(_, bundle) {
-    const names = Object.keys(bundle).filter(
-      (file) => /\.(js|css)$/.test(file) && !file.includes("password-strength"),
-    );
+    const names = Object.keys(bundle).filter((file) => /\.(js|css)$/.test(file));
     this.emitFile({ type: "asset", fileName: "files.json", source: JSON.stringify(names) });
   },
 };
@@ -67,8 +62,6 @@ export default defineConfig({
     target: ["chrome80", "edge80", "firefox78", "safari14"],
     // The page's Content-Security-Policy refuses data: addresses, so files are not inlined.
     assetsInlineLimit: 0,
-    // In kB, for the word lists. A test limits the first load.
-    chunkSizeWarningLimit: 2_500,
     // All browsers with this target support it.
     modulePreload: { polyfill: false },
     rolldownOptions: {

@@ -3,13 +3,14 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { rootSocket } from "#api/http/root-socket";
 import { builtFile } from "#base/built-file";
 import type { NodeId } from "#base/id";
 import { listenError } from "#base/network/listen";
 import { SECOND_MS } from "#base/time/time";
 import { HISTORY_FILE } from "#daemon/backup/data-files";
 import { mintCertificates } from "#trust/keys/certificate";
-import { identityOfSeed } from "#trust/keys/identity";
+import { newOfficeKey } from "#trust/keys/office-key";
 import { enrol } from "#trust/members/enrol";
 import { addHeater } from "./heater-plug.ts";
 import { HEATER } from "./network.ts";
@@ -18,10 +19,10 @@ import { DemoRoom, OfficeDay } from "./office-day.ts";
 import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
 import { PiProcess } from "./pi-process.ts";
-import { addDevices, appoint, furnish, RECOVERY_SEED, sendReadings } from "./play-office.ts";
+import { addAdministrator, addDevices, furnish, sendReadings } from "./play-office.ts";
 import { playRecording, recordedPlaces, writeRecordedPast } from "./recording/play.ts";
 import { loadRecording, type Recording } from "./recording/recording.ts";
-import { DEMO_OWNER } from "./schemas.ts";
+import { DEMO_ADMINISTRATOR } from "./schemas.ts";
 import { Switchboard } from "./switchboard.ts";
 
 /** Further nodes are in "desk-6", "desk-7" and so on. */
@@ -92,7 +93,8 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
       };
       const config = writeConfig(folder, { ...pi, at }, apiPort, peers);
       const api = `http://127.0.0.1:${apiPort}`;
-      nodes.push(new PiProcess({ ...pi, api, program, config, network, stderr }));
+      const socket = rootSocket(pi.dataDir, apiPort);
+      nodes.push(new PiProcess({ ...pi, api, socket, program, config, network, stderr }));
     }
     await serveOfficeAddress(port, nodes, ended.signal);
     const show = (message: string) => options.onReady ?? ports.stdout(`Message: ${message}\n`);
@@ -120,6 +122,7 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
 interface PreparedPi {
   readonly id: NodeId;
   readonly name: string;
+  readonly dataDir: string;
   readonly room: DemoRoom;
 }
 
@@ -131,11 +134,12 @@ async function preparePis(
   recording: Recording | undefined,
 ): Promise<readonly PreparedPi[]> {
   // All nodes are members from the start.
-  const root = identityOfSeed(RECOVERY_SEED);
+  const officeKey = newOfficeKey();
   const places = recording ? recordedPlaces(recording, count) : simulatedPlaces(count);
   const pis = places.map(({ name, room: key }, at) => {
-    const dataDir = join(folder, name);
-    const identity = enrol(dataDir, root, [name], at);
+    // The name is short, because the path of a socket file can only have about 100 characters.
+    const dataDir = join(folder, `pi-${at + 1}`);
+    const identity = enrol(dataDir, officeKey, [name], at);
     const room = new DemoRoom(day, key, at);
     return { id: identity.id, identity, dataDir, name, room };
   });
@@ -155,16 +159,15 @@ async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPort
   const outside = await serveOutside(day, stdout, ended);
   const rooms = nodes.map(({ room }) => room.name);
   const begun = nodes.map(async (node, at) => {
-    const { id, api, room } = node;
     await node.plugIn();
-    await addDevices(api, id, room);
+    await addDevices(node);
     // It ends by an error when the demo does.
-    sendReadings(api, room, ended).catch(() => {});
+    sendReadings(node, ended).catch(() => {});
     if (at > 0) return;
-    await appoint(api);
+    await addAdministrator(node);
     // Another Pi than the lab's switches the heater, so that the thermometer outlives it.
     if (rooms.includes(HEATER.room)) await addHeater(node, ended);
-    await furnish(api, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
+    await furnish(node, rooms, outside).catch(({ message }: Error) => stderr(`warn  ${message}\n`));
   });
   await Promise.all(begun);
 }
@@ -207,7 +210,7 @@ function printReady(
   const dashboard = `http://${office}/`;
   if (onReady !== undefined) {
     const listed = nodes.map(({ name, api }) => ({ name, api }));
-    return onReady({ dashboard, nodes: listed, administrator: DEMO_OWNER, data: folder });
+    return onReady({ dashboard, nodes: listed, administrator: DEMO_ADMINISTRATOR, data: folder });
   }
   // In a clone of the repository, there is no command "watercooler".
   const command = program.endsWith(".js") ? "node bin/watercooler.js" : "watercooler";
@@ -217,7 +220,8 @@ function printReady(
   stdout(
     `The demo office is running: ${count} with ${source}.\n\n` +
       `  Dashboard   ${dashboard}\n` +
-      `  Sign in     as ${DEMO_OWNER.name}, with the password "${DEMO_OWNER.password}"\n` +
+      `  Sign in     as ${DEMO_ADMINISTRATOR.name}, ` +
+      `with the password "${DEMO_ADMINISTRATOR.password}"\n` +
       `  Pis         ${addresses.join("  ")}\n` +
       `  Try this    ${command} rooms --node ${office}\n` +
       `  Data        ${folder} (deleted at the end)\n\n` +
@@ -246,14 +250,14 @@ function allEnded(nodes: readonly PiProcess[], { signal, stderr }: DemoPorts): P
 
 function writeConfig(
   folder: string,
-  { name, room, at }: PreparedPi & { readonly at: number },
+  { name, room, dataDir, at }: PreparedPi & { readonly at: number },
   apiPort: number,
   peers: readonly string[],
 ): string {
   const path = join(folder, `${name}.yaml`);
   const config = {
     node: { name, room: room.name },
-    data: join(folder, name),
+    data: dataDir,
     mesh: {
       listen: peers[at],
       peers: peers.filter((_, other) => other !== at),

@@ -4,11 +4,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { NodeId } from "#base/id";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
 import { HEATER } from "./network.ts";
-import { send } from "./play-office.ts";
+import type { PiProcess } from "./pi-process.ts";
 
 /** From the range for documentation (RFC 7042). */
 const MAC = "00:00:5e:00:53:08";
@@ -16,10 +14,7 @@ const MAC = "00:00:5e:00:53:08";
 const PULSE = { tenthsMax: 111, secondsOffset: 100 };
 
 /** Starts the plug on loopback, until `ended`, and adds it to the office as a device of `pi`. */
-export async function addHeater(
-  pi: { readonly id: NodeId; readonly api: string },
-  ended: AbortSignal,
-): Promise<void> {
+export async function addHeater(pi: PiProcess, ended: AbortSignal): Promise<void> {
   const plug = new HeaterPlug();
   const server = createServer((request, response) => {
     const command = new URLSearchParams(request.url?.split("?")[1]).get("cmnd") ?? "";
@@ -28,18 +23,16 @@ export async function addHeater(
   });
   await once(server.listen({ port: 0, host: "127.0.0.1", signal: ended }), "listening");
 
-  const change = deviceChange(HEATER.id, {
+  await pi.send("PUT", `/v1/devices/${HEATER.id}`, {
     platform: "tasmota",
     address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
     name: "Heater",
     kind: "heating",
     room: HEATER.room,
-    pi: pi.id,
     // It reacts at once, so that visitors can try it.
     shortest_run: "0s",
     shortest_pause: "0s",
   });
-  await send("POST", `${pi.api}/v1/changes`, { changes: [change] });
 }
 
 /** A relay that its timer switches off, unless a Pi renews that in time. */

@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { request } from "node:http";
 import { createInterface } from "node:readline";
+import { text as textOf } from "node:stream/consumers";
 import type { NodeId } from "#base/id";
 import { SECOND_MS } from "#base/time/time";
 import { DEMO_VARIABLE, type DemoMessage, type NumberedRequest } from "./demo-channel.ts";
 import type { NetworkPlan } from "./network.ts";
 import type { DemoRoom } from "./office-day.ts";
-import { WITH_KEY } from "./play-office.ts";
 import type { DemoPower } from "./schemas.ts";
 
 /** How long a node may take to stop. It needs a tenth of it. */
@@ -19,6 +21,8 @@ export interface PiProcessPlan {
   readonly room: DemoRoom;
   /** The origin of its API. */
   readonly api: string;
+  /** The path of its socket file. */
+  readonly socket: string;
   /** The paths of `watercooler`, and of the Pi's configuration. */
   readonly program: string;
   readonly config: string;
@@ -83,16 +87,34 @@ export class PiProcess {
 
   /** The document at a path of its API. Undefined without a good answer. */
   async get<T>(path: string): Promise<T | undefined> {
-    try {
-      const reply = await fetch(this.api + path, {
-        ...WITH_KEY,
-        signal: AbortSignal.timeout(ANSWER_MS_MAX),
-      });
-      const document = (await reply.json()) as T;
-      return reply.ok ? document : undefined;
-    } catch {
-      return undefined;
-    }
+    const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+    return this.send<T>("GET", path, undefined, { signal }).catch(() => undefined);
+  }
+
+  /**
+   * Sends a request as root, so that the demo goes on if somebody closes its office. A `token`
+   * replaces root's rights. Returns the answer, and throws if the Pi refuses.
+   */
+  async send<T = unknown>(
+    method: "GET" | "PUT" | "POST",
+    path: string,
+    body?: object,
+    { token, ...options }: { readonly token?: string; readonly signal?: AbortSignal } = {},
+  ): Promise<T> {
+    const headers = {
+      ...(body && { "content-type": "application/json" }),
+      ...(token && { authorization: `Bearer ${token}` }),
+    };
+    // A kept connection could close at the moment of the request, so each request has its own.
+    const socketPath = this.plan.socket;
+    const call = request({ ...options, socketPath, method, path, headers, agent: false });
+    // Reading the answer reports the errors that come after its headers.
+    call.on("error", () => {});
+    const [response] = await once(call.end(JSON.stringify(body)), "response");
+
+    const answer = await textOf(response);
+    if (response.statusCode >= 300) throw new Error(`${method} ${path}: ${answer}`);
+    return answer && JSON.parse(answer);
   }
 
   private end(signal: NodeJS.Signals): void {

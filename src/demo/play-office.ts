@@ -1,27 +1,18 @@
-import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { base64urlnopad } from "@scure/base";
-import { keyOfSeed, newKey } from "#api/client/keys";
-import { keyOfPassword } from "#api/client/passwords";
-import { SEED_BYTES } from "#base/change";
 import type { OutputKind } from "#base/readings/output";
+import { type Values, withValue } from "#base/settings/values";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
-import { calendarChange } from "#office/calendars/changes";
+import type { NewSessionDocument } from "#office/access/schemas";
 import type { OutputDocument } from "#office/control/schemas";
-import { deviceChange } from "#office/devices/changes";
-import { labelChange } from "#office/network/changes";
-import { phoneChange } from "#office/people/changes";
-import { pictureChanges, placeChange, roomChange } from "#office/rooms/changes";
-import { settingChanges } from "#office/settings/changes";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { usualChanges, usualCoolingChange } from "#office/thermostats/changes";
 import { FLOOR_PLANS, PLACES } from "./floor-plan.ts";
 import { PHONES, PRINTER, SCREEN } from "./network.ts";
-import type { DemoReading, DemoRoom } from "./office-day.ts";
+import type { DemoReading } from "./office-day.ts";
 import { COOLED_TO_DEGC, HEAD_START_MINUTES, HEATED_TO_DEGC } from "./past-outputs.ts";
+import type { PiProcess } from "./pi-process.ts";
 import { WINDOW_MAC } from "./radio.ts";
-import { DEMO_OWNER } from "./schemas.ts";
+import { DEMO_ADMINISTRATOR } from "./schemas.ts";
 
 export const READING_MS = 5 * SECOND_MS;
 
@@ -41,36 +32,9 @@ const SETTINGS = {
   calendars: { titles: true },
 };
 
-/** The recovery key of this run's office. */
-export const RECOVERY_SEED = randomBytes(SEED_BYTES);
-export const RECOVERY_SECRET = base64urlnopad.encode(RECOVERY_SEED);
-/** The demo reads with a key, so that it goes on when somebody closes its office. */
-export const WITH_KEY = { headers: { Authorization: `Bearer ${RECOVERY_SECRET}` } };
-/** The administrator who has set up the office. */
-const MARTA = newKey();
-
-/** Sends a request to a Pi, as a script does. Throws if it is refused. */
-export async function send(
-  method: "PUT" | "POST",
-  url: string,
-  body: object = {},
-  secret = MARTA.secret,
-): Promise<void> {
-  const headers = { "Content-Type": "application/json", Authorization: `Bearer ${secret}` };
-  const ask = () => fetch(url, { method, headers, body: JSON.stringify(body) });
-  // A kept connection can close at the moment of the request. The second one gets a new one.
-  const reply = await ask().catch(ask);
-  if (!reply.ok) throw new Error(`${method} ${url}: ${await reply.text()}`);
-}
-
-/** Names the owner, whose password everybody can read, and Marta. */
-export async function appoint(api: string): Promise<void> {
-  const key = await keyOfPassword({ ...DEMO_OWNER, office: keyOfSeed(RECOVERY_SEED).id });
-  const changes = [
-    { key: "owner", value: { name: DEMO_OWNER.name, key: key.id } },
-    { key: "administrators", value: [{ name: "Marta", key: MARTA.id }] },
-  ];
-  await send("POST", `${api}/v1/changes`, { changes }, RECOVERY_SECRET);
+/** Adds the administrator, whose password everybody can read. */
+export async function addAdministrator(pi: PiProcess): Promise<void> {
+  await pi.send("POST", "/v1/administrators", DEMO_ADMINISTRATOR);
 }
 
 /** They react at once, so that visitors can try them. */
@@ -81,61 +45,75 @@ const OTHER_DEVICES = [
   { platform: "bluetooth", name: "Window", mac: WINDOW_MAC, room: "kitchen" },
 ];
 
-export function addDevices(api: string, pi: string, { name: room, sensors }: DemoRoom) {
-  const push = { platform: "push", pi, room, update_interval: `${READING_MS / SECOND_MS}s` };
-  const changes = [
-    ...sensors.map((word) =>
-      deviceChange(`${room}-${word}`, { ...push, name: `${nameOfRoomKey(room)} ${word}` }),
-    ),
-    ...OTHER_DEVICES.filter((one) => one.room === room).map((one) =>
-      deviceChange(one.name.toLowerCase(), { ...one, pi }),
-    ),
+/** Adds the devices in the room of a Pi. */
+export async function addDevices(pi: PiProcess): Promise<void> {
+  const { name: room, sensors } = pi.room;
+  const push = { platform: "push", pi: pi.id, room, update_interval: `${READING_MS / SECOND_MS}s` };
+  const devices = [
+    ...sensors.map((word) => [
+      `${room}-${word}`,
+      { ...push, name: `${nameOfRoomKey(room)} ${word}` },
+    ]),
+    ...OTHER_DEVICES.filter((one) => one.room === room).map((one) => [
+      one.name.toLowerCase(),
+      { ...one, pi: pi.id },
+    ]),
   ];
-  return send("POST", `${api}/v1/changes`, { changes }, RECOVERY_SECRET);
+  await pi.send("PUT", "/v1/office-file", { devices: Object.fromEntries(devices) });
 }
 
-/** Does what people do in their first week: registers phones, sets targets, draws the plans. */
+/** Does what an administrator does in the first week: registers phones and draws the plans. */
 export async function furnish(
-  api: string,
+  pi: PiProcess,
   rooms: readonly string[],
   outside: string,
 ): Promise<void> {
+  const { token } = await pi.send<NewSessionDocument>("POST", "/v1/sessions", DEMO_ADMINISTRATOR);
+  const put = (path: string, body?: object) => pi.send("PUT", path, body, { token });
+
   const announce = [{ to: "webhook", url: outside }];
-  const existing = <T>(byRoom: Readonly<Record<string, T>>) =>
-    Object.entries(byRoom).filter(([room]) => rooms.includes(room));
-  const changes = [
-    ...settingChanges({ values: {}, refused: [] }, { ...SETTINGS, announce }, "demo"),
-    ...PHONES.map(({ mac, person }) => phoneChange(mac, person)),
-    labelChange(PRINTER.mac, { name: "Printer", watched: true }),
-    labelChange(SCREEN.mac, { name: "Meeting room screen" }),
-    ...existing(HEATED_TO_DEGC).flatMap(([room, degC]) => usualChanges(room, degC)),
-    ...existing(COOLED_TO_DEGC).map(([room, degC]) => usualCoolingChange(room, degC)),
-    ...existing(PLACES).flatMap(([room, { floor, x, y }]) => [
-      roomChange({ room }, { floor, bookable: BOOKABLE_ROOMS.includes(room) }),
-      placeChange(room, { x, y }),
-    ]),
-    ...Object.entries(FLOOR_PLANS).flatMap(([floor, svg], slot) =>
-      pictureChanges({ slot, id: `demo${floor}`, floor, type: "image/svg+xml" }, Buffer.from(svg)),
-    ),
-    ...(rooms.includes("meeting-room") ? [calendarChange("meeting-room", outside)] : []),
-  ];
-  await send("POST", `${api}/v1/changes`, { changes });
+  await put("/v1/office-file", { ...SETTINGS, announce, rooms: roomSettings(rooms, outside) });
+
+  for (const { mac, person } of PHONES) {
+    await put(`/v1/people/${encodeURIComponent(person)}/devices/${mac}`);
+  }
+  await put(`/v1/network/${PRINTER.mac}`, { name: "Printer", watched: true });
+  await put(`/v1/network/${SCREEN.mac}`, { name: "Meeting room screen" });
+
+  for (const [room, { x, y }] of Object.entries(PLACES)) {
+    if (rooms.includes(room)) await put(`/v1/plan/places/${room}`, { x, y });
+  }
+  for (const [floor, svg] of Object.entries(FLOOR_PLANS)) {
+    const picture = { floor, type: "image/svg+xml", data: Buffer.from(svg).toString("base64") };
+    await pi.send("POST", "/v1/plan/pictures", picture, { token });
+  }
 }
 
-/** Sends the readings of a room to its Pi, until the Pi or the demo ends. */
-export async function sendReadings(
-  api: string,
-  room: DemoRoom,
-  signal: AbortSignal,
-): Promise<void> {
+/** The section `rooms` of the office file. A small demo has only some of the rooms. */
+function roomSettings(rooms: readonly string[], calendar: string): Values {
+  let all: Values = { "meeting-room": { calendar } };
+  for (const [room, { floor }] of Object.entries(PLACES)) {
+    all = withValue(all, [room, "floor"], floor);
+    if (!BOOKABLE_ROOMS.includes(room)) all = withValue(all, [room, "bookable"], false);
+  }
+  for (const [room, degC] of Object.entries(HEATED_TO_DEGC)) {
+    all = withValue(all, [room, "thermostat", "usual"], degC);
+  }
+  for (const [room, degC] of Object.entries(COOLED_TO_DEGC)) {
+    all = withValue(all, [room, "thermostat", "usual_cooling"], degC);
+  }
+  return Object.fromEntries(Object.entries(all).filter(([room]) => rooms.includes(room)));
+}
+
+/** Sends the readings of a Pi's room to that Pi, until the demo ends. */
+export async function sendReadings(pi: PiProcess, signal: AbortSignal): Promise<void> {
   let inside = 0;
   while (!signal.aborted) {
-    const readings = room.measure(Date.now(), await runningIn(api, room.name));
+    const readings = pi.room.measure(Date.now(), await runningOutputs(pi));
     const body = readings.flatMap((reading) => pushed(reading, inside));
     const counted = readings.find(({ kind }) => kind === "count")?.value ?? 0;
     // A Pi that was switched off gets no readings.
-    const sent = send("POST", `${api}/v1/readings`, body, RECOVERY_SECRET);
-    inside = await sent.then(
+    inside = await pi.send("POST", "/v1/readings", body).then(
       () => counted,
       () => inside,
     );
@@ -143,11 +121,11 @@ export async function sendReadings(
   }
 }
 
-/** The outputs that are on in a room, so that they change its air. */
-async function runningIn(api: string, room: string): Promise<readonly OutputKind[]> {
-  const reply = await fetch(`${api}/v1/outputs`, WITH_KEY).catch(() => undefined);
-  const all = reply?.ok === true ? ((await reply.json()) as readonly OutputDocument[]) : [];
-  return all.filter((one) => one.room === room && one.state === "on").map(({ kind }) => kind);
+/** The outputs that are on in a Pi's room, so that they change its air. */
+async function runningOutputs(pi: PiProcess): Promise<readonly OutputKind[]> {
+  const all = (await pi.get<readonly OutputDocument[]>("/v1/outputs")) ?? [];
+  const running = all.filter(({ room, state }) => room === pi.room.name && state === "on");
+  return running.map(({ kind }) => kind);
 }
 
 /** The body of a request. A door counter sends the people who went through since the last one. */

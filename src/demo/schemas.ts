@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { described, list, nodeId, optionalField, time, word } from "#feature/fields";
 
 /** The demo listens only on this machine, so its password is no secret. */
-export const DEMO_OWNER = { name: "Olivia", password: "only for the demo" };
+export const DEMO_ADMINISTRATOR = { name: "Olivia", password: "only for the demo" };
 
 const piSchema = v.object({ id: nodeId, name: v.string(), power: word(["on", "starting", "off"]) });
 export type DemoPower = v.InferOutput<typeof piSchema>["power"];

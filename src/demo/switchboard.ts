@@ -2,8 +2,7 @@ import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { DemoAnswer, DemoRefusal, DemoRequest } from "./demo-channel.ts";
 import { HEATER } from "./network.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";
-import { send } from "./play-office.ts";
-import { DEMO_OWNER, type DemoDocument } from "./schemas.ts";
+import { DEMO_ADMINISTRATOR, type DemoDocument } from "./schemas.ts";
 import { Witness } from "./witness.ts";
 
 /** Does what visitors ask for: unplugs Pis, cuts the network, and sets a target in one half. */
@@ -98,7 +97,7 @@ export class Switchboard {
     if (pi === undefined) return { status: 409, refusal: "no Pi runs in this half: plug one in" };
 
     try {
-      await send("PUT", pi.api + this.targetPath, { value });
+      await pi.send("PUT", this.targetPath, { value });
     } catch (error) {
       return { status: 422, refusal: (error as Error).message };
     }
@@ -126,7 +125,7 @@ export class Switchboard {
       room: this.room,
       heater: this.witness.heater(),
       events: this.witness.events,
-      administrator: DEMO_OWNER,
+      administrator: DEMO_ADMINISTRATOR,
     };
   }
 }

@@ -103,8 +103,7 @@ async function nearestFolder(path: string): Promise<string> {
   }
 }
 
-const ROOT_KEY_FILE = "mesh-root-key.txt";
-const SECRET_FILES = ["identity.pem", "membership.json", ROOT_KEY_FILE];
+const SECRET_FILES = ["identity.pem", "membership.json", "setup-code"];
 /** The permissions of group and others. */
 const OTHERS_MODE = 0o077;
 
@@ -126,10 +125,6 @@ function checkKeys(dataDir: string, options = ""): readonly Finding[] {
   if (foreign.length > 0) {
     const says = `${paths(foreign)} belong to another user than ${paths(found.slice(0, 1))}`;
     findings.push(failure("keys", says, "change the owner with sudo chown"));
-  }
-  if (found.some(({ name }) => name === ROOT_KEY_FILE)) {
-    const fix = 'write down what "watercooler recovery-key" shows, then run it with --confirm';
-    findings.push(warning("keys", "the recovery key is still on this machine", fix));
   }
   return findings.length > 0 ? findings : [fine("keys", "only Watercooler can read them")];
 }

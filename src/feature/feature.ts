@@ -1,4 +1,4 @@
-import type { Change, Signer } from "#base/change";
+import type { Change } from "#base/change";
 import type { OpenDeviceBroker } from "#base/device-broker";
 import type { Address, NodeId } from "#base/id";
 import type { Fault } from "#base/problems/fault";
@@ -13,12 +13,11 @@ import type { LinkTransport } from "#mesh/links/port";
 import type { NodeContext } from "#mesh/node-context";
 import type { Overlay } from "#mesh/protocol/overlay/overlay";
 import type { Store } from "#mesh/store/port";
-import type { Author } from "#mesh/tables/register";
 import type { Table } from "#mesh/tables/table";
 import { Wiper } from "#mesh/tables/wiper";
-import type { CallingHost } from "./caller.ts";
 import type { LiveList } from "./live-list.ts";
 import type { Operation } from "./operation.ts";
+import type { Permission, Requester } from "./permission.ts";
 
 /**
  * One thing that Watercooler does, such as rooms or history. `daemon/features.ts` lists them all.
@@ -35,30 +34,39 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
   readonly live?: readonly LiveList<T>[];
   /** The module `schemas.ts`. In `/openapi.json` its `roomSchema` gets the name `Room`. */
   readonly schemas?: object;
+  /** The changes that callers other than administrators may make. */
+  readonly permissions?: readonly Permission[];
   /**
-   * Throws `Refused` for changes that are valid and allowed, but probably a mistake, such as a
-   * target for an unknown room. It gets the changes of all tables. Only the carrying Pi asks it.
+   * Throws `Refused` for changes that are valid but would not work, such as a target for an unknown
+   * room. It gets the changes of all tables and must store nothing. Only the Pi that receives the
+   * request calls it.
    */
-  checkChanges?(changes: readonly Change[], feature: T, asker: ChangeAsker): void;
+  checkChanges?(changes: readonly Change[], feature: T, requester: Requester): void;
+  /**
+   * The changes to its own tables that follow from other changes, such as revoking the API tokens
+   * of a deleted room. They are stored first, so that an interrupted request can be repeated.
+   */
+  impliedChanges?(changes: readonly Change[], feature: T): readonly Change[];
   /** The problems of its Pis, devices or rooms, for the one list that all views show. */
   problems?(feature: T, context: FeatureContext): readonly Problem[];
   /** Creates the feature, but starts nothing. Undefined: this node does not have it. */
   create(context: Context): T | undefined | Promise<T>;
 }
 
-/** The person who asks for changes. */
-export interface ChangeAsker {
-  /** Undefined: a visitor. Her changes are not checked against `writers` yet. */
-  readonly author: Author | undefined;
-  readonly host: CallingHost | undefined;
-  /** For a visitor: the address under which her changes are stored. */
-  readonly who?: string;
+/** The code for creating the first administrator. Only the first Pi has it, until it is used. */
+export interface SetupCodeFile {
+  read(): string | undefined;
+  /** Does nothing if there is no code. Throws if the file can't be deleted. */
+  delete(): void;
 }
 
-/** The office's recovery key. Only the first Pi has it, until the owner has saved it. */
-export interface RecoveryKeyFile {
-  read(): { seed: Uint8Array; signer: Signer; sealTo(owner: NodeId): string } | undefined;
-  wipe(): void;
+/** The cryptography for passwords and tokens. */
+export interface Secrets {
+  /** Bytes that nobody can guess. */
+  randomBytes(length: number): Uint8Array;
+  /** Returns a salted hash in the PHC string format. This is slow on purpose. */
+  hashPassword(password: string): Promise<string>;
+  verifyPassword(password: string, hash: string): Promise<boolean>;
 }
 
 /** The files that the service shares with the updater, which runs as root. */
@@ -84,9 +92,10 @@ export interface BareNode extends NodeContext {
   readonly random: SeededRandom;
   readonly config: Config;
   readonly version: string;
-  /** The mesh's root key. */
+  /** The public key of the office. */
   readonly meshId: NodeId;
-  readonly recoveryKey: RecoveryKeyFile;
+  readonly setupCode: SetupCodeFile;
+  readonly secrets: Secrets;
   /** Random for this start of the process. */
   readonly boot: string;
   readonly overlay: Overlay;
@@ -116,6 +125,8 @@ export interface BareNode extends NodeContext {
 interface JoinedAs {
   readonly names: readonly string[];
   readonly rank: number;
+  /** The Pis through which it was admitted: the first Pi at the start, itself at the end. */
+  readonly chain?: readonly NodeId[];
 }
 
 /** A node as its features see it. */

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import type { NodeId } from "#base/id";
 import type { Unit } from "#base/readings/kind";
 import { KIND_NAMES, KINDS, ROOM_KINDS } from "#base/readings/kind";
 import { NAME_PATTERN } from "#base/readings/reading";
@@ -27,6 +28,8 @@ export const word = <const T extends string>(words: readonly T[]) =>
 
 /** A node's id, a did:key. */
 export const nodeId = v.pipe(v.string(), v.metadata({ pattern: "^did:key:" }));
+/** A valid id of a node, for examples. */
+export const EXAMPLE_KEY = "did:key:z6MkhaXgBZDvotDkL5257faiztiGiC2QtKLGpbnnEGta2doK" as NodeId;
 /** RFC 3339 in UTC. */
 export const time = v.pipe(v.string(), v.metadata({ format: "date-time" }));
 export const finite = v.pipe(v.number(), v.finite());
@@ -94,3 +97,13 @@ export function parseInstant(text: string): Millis | undefined {
   const wallMs = RFC_3339.test(plain) ? Date.parse(plain) : Number.NaN;
   return Number.isNaN(wallMs) ? undefined : wallMs;
 }
+
+/** A time in the body of a request, in RFC 3339. Its output is in Unix milliseconds. */
+export const timeOfRequest = v.pipe(
+  time,
+  v.check(
+    (text) => (parseInstant(text) ?? Infinity) <= WALL_MS_MAX,
+    "Enter a time such as 2027-01-31T17:00:00Z.",
+  ),
+  v.transform((text) => parseInstant(text) ?? 0),
+);

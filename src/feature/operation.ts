@@ -22,6 +22,8 @@ export class Refused extends Error {
     readonly status: number,
     detail: string,
     readonly errors?: WriteRefusal["errors"],
+    /** Headers for the response, such as `Retry-After`. */
+    readonly headers?: Readonly<Record<string, string>>,
   ) {
     super(detail);
   }
@@ -68,15 +70,19 @@ type Place =
 
 interface Description<P, Q, B, R> {
   readonly summary: string;
+  /** Its group in `/openapi.json` and in the docs. Default: that of its feature. */
+  readonly tag?: string;
   readonly params?: P;
   /** A strict object of texts. An empty value counts as missing. */
   readonly query?: Q;
   readonly body?: B;
+  /** The size of the largest body. Default: 64 KiB. */
+  readonly bodyBytesMax?: number;
   /** The schema of the answer, or its media type if it is not JSON. Default: no answer. */
   readonly returns?: R;
   /**
    * Describes each status for `/openapi.json`. The lowest is that of success, by default 200, or
-   * 204 without an answer. The others are errors, unless they have their own `returns`.
+   * 204 without an answer. Those from 400 on are errors, unless they have their own `returns`.
    */
   readonly answers?: Readonly<Record<number, string | { says: string; returns: Schema }>>;
 }
@@ -89,6 +95,8 @@ export interface Operation<T = unknown>
   readonly needs: Need;
   readonly status: number;
   run(call: Call, feature: T): unknown;
+  location?(created: unknown): string;
+  versionOf?(call: Call, feature: T): unknown;
 }
 
 /** Declares an operation. `api` makes its route, checks and part of `/openapi.json` from this. */
@@ -106,6 +114,14 @@ export function operation<
         call: Call<Parsed<P>, Parsed<Q>, Parsed<B>>,
         feature: T,
       ): NoInfer<Returned<R> | Promise<Returned<R>>>;
+      /** The path of the resource that it has created, for the `Location` header. */
+      location?(created: NoInfer<Parsed<R>>): string;
+      /**
+       * The stored state of its resource as a JSON value, or undefined if there is none. The
+       * response then has an `ETag`, and a change is refused with 412 if `If-Match` differs. A
+       * PUT that creates the resource is answered with 201.
+       */
+      versionOf?(call: NoInfer<Call<Parsed<P>>>, feature: T): unknown;
     },
 ): Operation<T> {
   const { at, needs = "view", answers = {}, returns } = declared;

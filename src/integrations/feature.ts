@@ -32,14 +32,14 @@ export const integrationsFeature: Feature<IntegrationsService> = {
     operation({
       at: "GET /v1/connections",
       summary: "What this Pi does for chats, destinations, the MQTT broker and InfluxDB",
-      needs: "administrator",
+      needs: "admin",
       returns: list(schemas.connectionSchema),
       run: (_, integrations: IntegrationsService) => integrations.states(),
     }),
     operation({
       at: "POST /v1/announce/{name}/test",
       summary: "Send a test to a destination of announcements",
-      needs: "administrator",
+      needs: "admin",
       params: v.object({ name: textParameter("facilities") }),
       returns: schemas.testResultSchema,
       answers: { 200: "What the destination answered.", 404: "No destination has this name." },

@@ -1,6 +1,5 @@
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
-import type { Change } from "#base/change";
 import { visibleJson } from "#base/text/visible-text";
 import { described } from "#feature/fields";
 
@@ -9,10 +8,13 @@ const RESULT_BYTES_MAX = 7_600;
 /** A longer row is cut, so that each page has some rows. */
 const ROW_LENGTH_MAX = 1_500;
 
-/** The API with the permission of one caller. Both functions throw an error that she may read. */
+/**
+ * The API with the permission of one caller. Both functions throw an error that the caller may
+ * read.
+ */
 export interface CallerApi {
   get<const S extends v.GenericSchema>(path: string, schema: S): Promise<v.InferOutput<S>>;
-  change(changes: readonly Change[]): Promise<void>;
+  send(method: "PUT" | "DELETE", path: string, body?: object): Promise<unknown>;
 }
 
 export interface Tool<Input extends v.GenericSchema = v.GenericSchema> {

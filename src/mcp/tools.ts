@@ -4,19 +4,17 @@ import * as v from "valibot";
 import { groupBy } from "#base/group-by";
 import { Formats } from "#base/language/formats";
 import { ROOM_KINDS } from "#base/readings/kind";
-import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { SECOND_MS } from "#base/time/time";
 import { described, list } from "#feature/fields";
 import { alertSchema } from "#office/alerts/schemas";
 import { type BookingsDocument, bookingsSchema } from "#office/calendars/schemas";
-import { outputPath, switchChange } from "#office/control/changes";
-import { type OutputDocument, outputSchema, switchableSchema } from "#office/control/schemas";
+import { type OutputDocument, outputSchema } from "#office/control/schemas";
+import { outputPath } from "#office/control/shared/output-path";
 import { type HistoryDocument, historySchema } from "#office/history/schemas";
 import { personSchema } from "#office/people/schemas";
 import { reportSchema } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
-import { targetChange } from "#office/rooms/changes";
 import { type RoomDocument, roomSchema, roomTargetSchema } from "#office/rooms/schemas";
-import { targetValue } from "#office/rooms/shared/target-value";
 import { thermostatSchema } from "#office/thermostats/schemas";
 import { type CallerApi, offset, optional, page, type Tool, tool } from "./tool.ts";
 
@@ -147,17 +145,15 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
       ),
     }),
     async run({ room, kind, value }, api) {
-      const wanted = value === null ? undefined : targetValue(kind, value);
-      if (wanted?.ok === false) throw new Error(wanted.error.detail);
-      const { room: key, targets } = await oneRoom(room, api);
-      const before = targets[kind]?.usual ? null : (targets[kind]?.value ?? null);
-      const shown = targets[kind]?.value;
-      await api.change([targetChange(key, kind, wanted?.value ?? null, before, shown)]);
+      const { room: key } = await oneRoom(room, api);
+      const path = `/v1/targets/${key}/${kind}`;
+      if (value === null) await api.send("DELETE", path);
+      else await api.send("PUT", path, { value });
+
       const thermostats = await api.get("/v1/thermostats", list(thermostatSchema));
       const thermostat = thermostats.find((one) => one.room === key)?.because;
-      const path = `/v1/targets/${key}/${kind}`;
-      const warning = wanted && (await api.get(path, roomTargetSchema)).warning;
-      return page({ thermostat, warning }, [roomRow(await oneRoom(key, api))]);
+      const target = value === null ? undefined : await api.get(path, roomTargetSchema);
+      return page({ thermostat, warning: target?.warning }, [roomRow(await oneRoom(key, api))]);
     },
   }),
   switch_output: tool({
@@ -170,8 +166,7 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
     }),
     async run({ room, output, state, minutes }, api) {
       const path = outputPath(room, output);
-      const wish = { state, forMs: minutes && minutes * MINUTE_MS };
-      await api.change([switchChange(await api.get(path, switchableSchema), wish)]);
+      await api.send("PUT", path, { state, ...(minutes && { for: `${minutes}min` }) });
       return page({}, [outputRow(await api.get(path, outputSchema))]);
     },
   }),

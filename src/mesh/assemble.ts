@@ -62,14 +62,13 @@ export interface AssembledNode {
 export function assembleNode(parts: AssemblyOptions): AssembledNode {
   const { identity, rules, clock, random, store, log, parameters, addresses } = parts;
   const { self, boot } = identity;
-  const replica = new Replica(portsWith(parts.trust, rules.tables));
+  const replica = new Replica({ ...portsWith(parts.trust, rules.tables), self });
   parts.prepare?.(replica);
   const persistence = new Persistence(store, replica, self, clock, rules.tables);
   const snapshot = loadForMesh(store, identity.mesh);
   persistence.restore(snapshot, parts.entryCodec);
   replica.dropObsolete();
   replica.applyRemovals();
-  replica.dropExcess();
   const { machine } = snapshot.meta;
   if (machine === undefined) store.commit({ meta: { machine: identity.machine } }, "durable");
   const moved = machine !== undefined && machine !== identity.machine;

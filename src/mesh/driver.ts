@@ -18,8 +18,8 @@ import type { Message, Peer } from "./protocol/overlay/messages.ts";
 import type { Overlay, OverlayEvent } from "./protocol/overlay/overlay.ts";
 import type { Misbehaviour } from "./protocol/overlay/peer-scores.ts";
 import { compareDots, type Entry, VALUE_BYTES_MAX } from "./protocol/replica/entry.ts";
-import { SHARES } from "./protocol/replica/origin-limits.ts";
-import type { Replica, Retired } from "./protocol/replica/replica.ts";
+import { QUOTAS } from "./protocol/replica/origin-limits.ts";
+import type { AppliedRemovals, Replica } from "./protocol/replica/replica.ts";
 import type { EntryWriter } from "./protocol/replica/writer.ts";
 import { RegularTasks } from "./regular-tasks.ts";
 import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
@@ -36,7 +36,7 @@ const REMOVAL_NOTICE_MS = SECOND_MS;
  */
 const ANSWERED_MS = 10 * MINUTE_MS;
 /** Open links. A node needs five, and some more for a few seconds. Each costs memory. */
-export const LINKS_MAX = 64;
+const LINKS_MAX = 64;
 
 export interface MeshDriverParts {
   readonly self: NodeId;
@@ -78,6 +78,8 @@ export class MeshDriver {
   private readonly queue: OverlayEvent[] = [];
   private isDraining = false;
   private isTurnEnding = false;
+  /** Revocations of other nodes are saved at once, so that no crash makes this node forget one. */
+  private hasUnsavedRevocation = false;
   private stopped = false;
   private cancelWake: () => void = () => {};
   private wakeAtMs: Millis = Number.POSITIVE_INFINITY;
@@ -162,6 +164,12 @@ export class MeshDriver {
 
   /** Saves and reports the writes of `writeAll` at its end. They stay if saving fails. */
   writeTogether(writeAll: () => void): Result<void, StoreFailure> {
+    // A write can apply a removal, whose copies then become part of the same batch.
+    if (this.together !== undefined) {
+      writeAll();
+      return ok(undefined);
+    }
+
     const entries: Entry[] = [];
     this.together = entries;
     try {
@@ -203,14 +211,6 @@ export class MeshDriver {
     return [...this.hellos.keys()];
   }
 
-  /** Closes links to peers, and deletes entries of nodes, that are no longer members. */
-  expelStrangers(isMember: (node: NodeId, credential: Uint8Array) => boolean): void {
-    this.parts.replica.dropUnadmitted();
-    for (const [peer, { credential }] of this.hellos) {
-      if (!isMember(peer, credential)) this.closeSoon(peer);
-    }
-  }
-
   /** True once this node was removed from the mesh: it stops writing and leaves. */
   get isForgotten(): boolean {
     return this.parts.replica.isRetired(this.parts.self);
@@ -239,7 +239,7 @@ export class MeshDriver {
   /** True if this node has as many entries as it may write for readings and devices. */
   get isFull(): boolean {
     const { self, replica } = this.parts;
-    return replica.state(self)?.hasRoom("", VALUE_BYTES_MAX, SHARES.measured) === false;
+    return replica.state(self)?.hasRoom("", VALUE_BYTES_MAX, QUOTAS.measurements) === false;
   }
 
   /** The wire version agreed with a peer; undefined without a link. */
@@ -387,7 +387,10 @@ export class MeshDriver {
       if (!this.hasEnded) this.perform(overlay.process(next, this.now()));
     }
     this.isDraining = false;
-    for (const retired of replica.takeRetired()) this.handleRetired(retired);
+    const removals = replica.takeRemovals();
+    if (removals !== undefined) this.handleRemovals(removals);
+    if (this.hasUnsavedRevocation) this.saveAll();
+    this.hasUnsavedRevocation = false;
     persistence.collectChanges();
     this.scheduleWake();
     this.endTurnSoon();
@@ -426,6 +429,9 @@ export class MeshDriver {
         return this.notifyOverlay();
       case "deliver":
         this.inspect(effect.entries);
+        this.hasUnsavedRevocation ||= effect.entries.some(({ key }) =>
+          this.tables.usesReserve(key),
+        );
         return this.notifyEntries(effect.entries);
       case "history":
         for (const listener of this.historyListeners) listener(effect.from, effect.content);
@@ -481,12 +487,11 @@ export class MeshDriver {
   /** Checks the limits first, because all nodes drop entries beyond them. */
   private hasRoom(key: string, value: Uint8Array, durability: Durability): boolean {
     const { self, replica, rules, counters } = this.parts;
-    const isSetting = durability === "durable";
-    const share = rules.tables.takesBack(key) ? "withdrawn" : isSetting ? "set" : "measured";
+    const usual = durability === "durable" ? QUOTAS.settings : QUOTAS.measurements;
+    const quota = rules.tables.usesReserve(key) ? QUOTAS.revocations : usual;
     // Other nodes refuse a longer value, and close the link of the node that sends it.
     const isShort = value.length <= VALUE_BYTES_MAX;
-    const hasRoom =
-      isShort && replica.state(self)?.hasRoom(key, value.length, SHARES[share]) !== false;
+    const hasRoom = isShort && replica.state(self)?.hasRoom(key, value.length, quota) !== false;
     if (!hasRoom) counters.warn("this Pi has as many entries as it may write", key);
     return hasRoom;
   }
@@ -508,41 +513,58 @@ export class MeshDriver {
     return saved;
   }
 
-  /** Keeps what stays of a refused node. Closes the link to a removed one; leaves if it is this. */
-  private handleRetired({ origin, survivors }: Retired): void {
+  /** Stores new removals and the data that outlives them, and disconnects former members. */
+  private handleRemovals({ entries, survivors }: AppliedRemovals): void {
     const { self, log, replica, rules } = this.parts;
-    if (origin === self) {
-      log.write("error", REMOVED);
-      // It may have carried its own removal. No peer can ask it for an entry after it has left.
-      const newest = survivors.toSorted((one, other) => compareDots(one.dot, other.dot));
-      for (const entry of newest.slice(-PARTING_ENTRIES_MAX)) {
-        const broadcasts = [{ entry, round: 0 }];
-        for (const peer of this.peers) this.send(peer, { type: "gossip", broadcasts });
-      }
-      return this.leave();
+    if (this.isForgotten) return this.leaveAsRemoved(survivors.get(self) ?? []);
+
+    this.writeTogether(() => {
+      // If two nodes remove each other, some nodes refuse the one and some the other. With its own
+      // copy of each removal, every node can still tell the rest, and both removals take effect.
+      const missing = entries.filter(({ key }) => replica.get(self, key) === undefined);
+      this.writeCopies(
+        missing.flatMap((entry) => rules.tables.registerOf(entry.key)?.copyOf(entry, self) ?? []),
+      );
+      for (const kept of survivors.values()) this.keep(kept);
+    });
+
+    for (const node of survivors.keys()) {
+      log.write("warn", "a Pi was removed from the office", { node });
     }
-    this.writeCopies(rules.tables.kept(replica, self, survivors));
-    if (!replica.isRetired(origin)) return;
-    log.write("warn", "a Pi was removed from the office", { node: origin });
-    this.closeSoon(origin);
+    for (const [peer, { credential }] of this.hellos) {
+      if (replica.isRetired(peer) || !replica.ports.admit(peer, credential)) this.closeSoon(peer);
+    }
     this.notifyOverlay();
   }
 
-  /**
-   * Writes copies of another node's entries, removals and revocations first. They get half
-   * of the free space at most, because a hacked node may have filled all of its own.
-   */
-  writeCopies(copies: readonly ToWrite[]): void {
-    const { self, counters, replica, rules } = this.parts;
-    const filled = () => replica.state(self)?.filled ?? 0;
-    const filledMax = (filled() + SHARES.set) / 2;
-    const rank = ({ key }: ToWrite) => Number(!rules.tables.takesBack(key));
+  /** This node may have written its own removal, and no peer can ask for that after it has left. */
+  private leaveAsRemoved(survivors: readonly Entry[]): void {
+    this.parts.log.write("error", REMOVED);
+    const newest = survivors.toSorted((one, other) => compareDots(one.dot, other.dot));
+    for (const entry of newest.slice(-PARTING_ENTRIES_MAX)) {
+      const broadcasts = [{ entry, round: 0 }];
+      for (const peer of this.peers) this.send(peer, { type: "gossip", broadcasts });
+    }
+    this.saveAll();
+    this.leave();
+  }
+
+  /** Copies those entries of another node that must outlive it, unless a node has done so. */
+  keep(survivors: readonly Entry[]): void {
+    const { self, replica, rules } = this.parts;
+    this.writeTogether(() => this.writeCopies(rules.tables.kept(replica, self, survivors)));
+  }
+
+  /** Writes revocations first. Reports a problem if this node has no room for some copies. */
+  private writeCopies(copies: readonly ToWrite[]): void {
+    const rank = ({ key }: ToWrite) => Number(!this.tables.usesReserve(key));
     let lost = 0;
     for (const { key, value } of copies.toSorted((left, right) => rank(left) - rank(right))) {
-      if (filled() > filledMax || !this.write(key, value, "durable").ok) lost += 1;
+      if (!this.write(key, value, "durable").ok) lost += 1;
     }
+
     if (lost === 0) return;
-    counters.reached(fault("settings-lost", { count: lost }), 24 * HOUR_MS);
+    this.parts.counters.reached(fault("settings-lost", { count: lost }), 24 * HOUR_MS);
   }
 
   private closeSoon(node: NodeId): void {

@@ -16,11 +16,7 @@ export interface KeyRules {
 export function portsWith(trust: ReplicaPorts, tables: TableSet): ReplicaPorts {
   return {
     ...trust,
-    withdrawal: tables.withdrawal,
+    redaction: tables.redaction,
     survives: (key) => tables.survives(key),
-    takesBack: (key) => tables.takesBack(key),
-    isInForce: ({ key, origin }, replica) =>
-      tables.registerOf(key)?.winner(replica, key)?.by === origin,
-    rescue: (entry, replica) => tables.registerOf(entry.key)?.rescue(replica, entry) === true,
   };
 }

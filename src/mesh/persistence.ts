@@ -96,7 +96,6 @@ export class Persistence {
   /** Durably writes the changes of this node, and a new entry of it that the replica lacks. */
   writeAhead(entry: Entry): Result<void, StoreFailure> {
     const state = this.replica.state(this.self);
-    // The replica refuses the entries of a node whose join code was revoked.
     if (state === undefined) return this.flush("own", "durable");
     const row = state.rowNameOf(entry);
     state.markKnown(entry);
@@ -148,21 +147,26 @@ export class Persistence {
 
   private flushOnce(isDue: OriginFilter, durability: Durability): Result<void, StoreFailure> {
     this.collectChanges();
-    // First and in its own commit, because a dropped origin may have come back.
-    if (this.droppedOrigins.size > 0) {
-      const forgotten = this.store.commit({ forget: [...this.droppedOrigins] }, durability);
+    // A commit deletes origins last, so one that has come back needs an earlier commit. The others
+    // are deleted together with the copies of their entries, which a power cut can't separate.
+    const returned = [...this.droppedOrigins].filter((origin) => this.replica.state(origin));
+    if (returned.length > 0) {
+      const forgotten = this.store.commit({ forget: returned }, durability);
       if (!forgotten.ok) return forgotten;
-      this.droppedOrigins.clear();
+      for (const origin of returned) this.droppedOrigins.delete(origin);
     }
+
+    const forget = [...this.droppedOrigins];
     const changed = [...this.dirty.keys()].filter(isDue);
     const remember = [...this.newPeers.values()];
     // A failed store is tried even without changes: it may work again.
-    const isIdle = changed.length + remember.length === 0 && this.failure() === undefined;
-    if (isIdle && durability === "batched") return ok(undefined);
+    const isIdle = changed.length + remember.length + forget.length === 0;
+    if (isIdle && this.failure() === undefined && durability === "batched") return ok(undefined);
     const changes = changed.map((origin) => this.changeOf(origin));
-    const done = this.store.commit({ origins: changes, remember }, durability);
+    const done = this.store.commit({ origins: changes, forget, remember }, durability);
     if (!done.ok) return done;
     for (const origin of changed) this.dirty.delete(origin);
+    this.droppedOrigins.clear();
     this.newPeers.clear();
     return done;
   }

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { toHex } from "#base/bytes/bytes";
-import type { Signer } from "#base/change";
+import type { Signer } from "#base/signer";
 import type { ProcessIdentity } from "#mesh/assemble";
 import type { ReplicaPorts } from "#mesh/protocol/replica/replica";
 import { machineId } from "./keys/machine-id.ts";
@@ -8,7 +8,7 @@ import { officeKey } from "./keys/office-key.ts";
 import { entryBytesIn } from "./members/entry-bytes.ts";
 import { Mesh } from "./members/membership.ts";
 import type { Membership } from "./members/membership-file.ts";
-import { removals } from "./members/tables.ts";
+import { removalIn } from "./members/tables.ts";
 
 const BOOT_BYTES = 8;
 
@@ -42,9 +42,7 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
       verify: (entry) => key.verify(entry.origin, signed(entry.body), entry.signature),
       // A Pi that the others refuse goes on working alone, and says so.
       admit: (origin, shown) => origin === signer.id || mesh.admits(origin, shown),
-      signatures: key,
-      removals,
-      capacity: mesh.capacityRules(signer.id),
+      removalIn,
     },
   };
 }

@@ -3,7 +3,6 @@ import { execFile, spawnSync } from "node:child_process";
 import test from "node:test";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
-import { placeChange } from "#office/rooms/changes";
 import { AS_ADMINISTRATOR, ask, raw, serve } from "../support/api-harness.ts";
 
 const features = String(spawnSync("curl", ["--version"]).stdout);
@@ -15,8 +14,8 @@ for (const version of ["--http1.0", "--http1.1", "--http2"]) {
   test(`curl ${version} sets a target, reads it and sends a reading`, { skip }, async (context) => {
     const { port, pushed } = await serve(context);
     const curl = async (path: string, ...more: string[]) => {
-      const key = `Authorization: ${AS_ADMINISTRATOR.authorization}`;
-      const headers = ["-H", key, "-H", "Content-Type: application/json"];
+      const token = `Authorization: ${AS_ADMINISTRATOR.authorization}`;
+      const headers = ["-H", token, "-H", "Content-Type: application/json"];
       const args = [version, "--fail", "--noproxy", "*", ...headers, ...more];
       return (await promisify(execFile)("curl", [...args, `127.0.0.1:${port}${path}`])).stdout;
     };
@@ -55,8 +54,8 @@ test("large answers are compressed, except those for administrators", async (con
   const packed = await ask(port, "/openapi.json", { headers });
   assert.equal(String(gunzipSync(packed.bytes)), (await ask(port, "/openapi.json")).text);
 
-  await pi.change(Array.from({ length: 60 }, (_, at) => placeChange(`room-${at}`, { x: 0, y: 0 })));
-  const changes = await ask(port, "/v1/changes", { headers, as: "administrator" });
-  assert.equal(changes.headers["content-encoding"], undefined);
-  assert.ok(changes.bytes.length > 4096);
+  for (let at = 0; at < 30; at++) await pi.createToken({ name: `Screen ${at}`, role: "view" });
+  const tokens = await ask(port, "/v1/tokens", { headers, as: "administrator" });
+  assert.equal(tokens.headers["content-encoding"], undefined);
+  assert.ok(tokens.bytes.length > 4096);
 });

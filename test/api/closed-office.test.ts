@@ -1,63 +1,56 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { base64urlnopad } from "@scure/base";
 import { apiOperations } from "#api/operations";
 import { fault } from "#base/problems/fault";
 import { problemOf, THE_OFFICE } from "#base/problems/problem";
 import { FEATURES } from "#daemon/features";
 import { demoFeature } from "#demo/feature";
+import type { Role } from "#feature/caller";
 import type { Operation } from "#feature/operation";
 import { alertsFeature } from "#office/alerts/feature";
 import { nodesFeature } from "#office/nodes/feature";
-import { simSigner } from "../simulator/trust.ts";
-import { AS_ADMINISTRATOR, ask, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
+import {
+  AS_ADMINISTRATOR,
+  ask,
+  headersOf,
+  kitchenPi,
+  LiveReader,
+  serve,
+} from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 
 const OPERATIONS = [...FEATURES, demoFeature(), { operations: apiOperations }].flatMap(
   ({ operations = [] }) => operations as readonly Operation[],
 );
-const OPEN = ["GET /v1/access", "GET /v1/health", "GET /v1/packages/{sha256}", "POST /v1/owner"];
 const PROXIED = { "x-forwarded-for": "198.51.100.7" };
 const JSON_TYPE = { "content-type": "application/json" };
-const nameOf = ({ method, path }: Operation) => `${method} ${path}`;
 
 async function office(context: TestContext) {
   const pi = await kitchenPi(context);
-  await pi.change([{ key: "owner", value: { name: "Olivia", key: simSigner("olivia").id } }]);
-  const link = async (role: string, more = {}) => {
-    const secret = base64urlnopad.encode(new Uint8Array(32).fill(role.charCodeAt(0)));
-    const value = { name: "Script", role, endsMs: null, ...more };
-    await pi.change([{ key: `link/${simSigner(secret).id}`, value }]);
-    return { authorization: `Bearer ${secret}` };
-  };
+  await pi.addAdministrator();
+  const token = async (role: Role, more = {}) =>
+    headersOf(await pi.createToken({ name: "Script", role, ...more }));
   const close = () => pi.setOffice({ access: { visitors: "none" } });
-  return { ...(await serve(context, { pi })), link, close };
+  return { ...(await serve(context, { pi })), token, close };
 }
 
 type Office = Awaited<ReturnType<typeof office>>;
 
-test("only signing in, the health and the package are open to everybody", () => {
-  const open = OPERATIONS.filter(({ needs }) => needs === "nothing");
-  assert.deepEqual(open.map(nameOf).sort(), OPEN);
-  const forScripts = OPERATIONS.filter(({ needs }) => needs === "push");
-  assert.deepEqual(forScripts.map(nameOf), ["POST /v1/readings"]);
-});
-
 const OUTSIDERS: Record<string, (office: Office) => Promise<Record<string, string>>> = {
   "a visitor of a closed office": ({ close }) => close().then(() => ({})),
   "a caller behind a proxy": async () => PROXIED,
-  "a link that sends readings": ({ link }) => link("push"),
+  "a token that sends readings": ({ token }) => token("push"),
 };
 
-for (const [who, headersOf] of Object.entries(OUTSIDERS)) {
+for (const [who, headersFor] of Object.entries(OUTSIDERS)) {
   test(`${who} reads nothing through any operation or the live socket`, async (context) => {
     const served = await office(context);
     const { pi, port } = served;
-    const headers = await headersOf(served);
+    const headers = await headersFor(served);
     const status = headers.authorization === undefined ? 401 : 403;
     const { paths } = (await ask(port, "/openapi.json", { as: "administrator" })).json();
     const closed = OPERATIONS.filter(
-      (one) => one.path in Object(paths) && one.needs !== "push" && !OPEN.includes(nameOf(one)),
+      (one) => one.path in Object(paths) && one.needs !== "push" && one.needs !== "nothing",
     );
     assert.ok(closed.length > 60, `${closed.length} operations`);
 
@@ -71,9 +64,8 @@ for (const [who, headersOf] of Object.entries(OUTSIDERS)) {
     await until("the socket is refused", () => reader.refusedWith === status);
 
     const access = (await ask(port, "/v1/access", { headers })).json();
-    const { office: _, challenge, time, you, ...rest } = access;
-    const hidden = { visitors: null, recovery_key: null, owner: null, administrators: [] };
-    assert.deepEqual(rest, { has_owner: true, ...hidden });
+    const { office: _, time, you, ...rest } = access;
+    assert.deepEqual(rest, { has_administrator: true, visitors: null });
 
     const { publisher } = pi.use(nodesFeature);
     context.mock.method(publisher, "look", () => {});
@@ -84,9 +76,10 @@ for (const [who, headersOf] of Object.entries(OUTSIDERS)) {
   });
 }
 
-test("the mistakes of a link that sends readings name no sensor and no room", async (context) => {
-  const { port, link } = await office(context);
-  const headers = { ...JSON_TYPE, ...(await link("push", { room: "lab" })) };
+test("the mistakes of a token that sends readings name no sensor and no room", async (context) => {
+  const { pi, port, token } = await office(context);
+  await pi.call("POST /v1/rooms", { name: "lab" });
+  const headers = { ...JSON_TYPE, ...(await token("push", { room: "lab" })) };
   const refusalOf = async (sensor: string) => {
     const body = JSON.stringify({ sensor, kind: "temperature", value: 20 });
     const { status, text } = await ask(port, "/v1/readings", { method: "POST", headers, body });
@@ -96,9 +89,9 @@ test("the mistakes of a link that sends readings name no sensor and no room", as
   assert.deepEqual([await refusalOf("window"), await refusalOf("desk")], [404, 403]);
 });
 
-test("closing the office ends a visitor's live socket, but not that of a link", async (context) => {
-  const { pi, port, link, close } = await office(context);
-  const view = await link("view");
+test("closing the office ends a visitor's live socket, but not that of a token", async (context) => {
+  const { pi, port, token, close } = await office(context);
+  const view = await token("view");
   const visitor = new LiveReader(port);
   const wall = new LiveReader(port, view);
   context.after(() => wall.socket.terminate());
@@ -117,7 +110,7 @@ test("closing the office ends a visitor's live socket, but not that of a link", 
 });
 
 test("only administrators and root read chores", async (context) => {
-  const { pi, port, link } = await office(context);
+  const { pi, port, token } = await office(context);
   const failing = fault("influx-failing", { host: "influx.example", reason: "HTTP 500" });
   const chore = problemOf(failing, { subject: THE_OFFICE, room: "" });
   context.mock.method(pi.use(alertsFeature), "list", () => [chore]);
@@ -133,8 +126,7 @@ test("only administrators and root read chores", async (context) => {
   };
 
   assert.deepEqual(await readsChore({}), [false, false, false]);
-  assert.deepEqual(await readsChore(await link("use")), [false, false, false]);
+  assert.deepEqual(await readsChore(await token("use")), [false, false, false]);
   assert.deepEqual(await readsChore(AS_ADMINISTRATOR), [true, true, true]);
   assert.deepEqual(await pi.call("GET /v1/alerts", undefined, { from: "socket" }), [chore]);
-  assert.equal(OPERATIONS.find(({ path }) => path === "/v1/connections")?.needs, "administrator");
 });

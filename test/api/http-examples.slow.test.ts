@@ -5,17 +5,32 @@ import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
 import { ROOT } from "../support/repository.ts";
-import { documentedNode } from "./documented-node.ts";
+import { CALENDAR_SERVER, documentedNode } from "./documented-node.ts";
 
 const page = readFileSync(join(ROOT, "docs/http.md"), "utf8");
-const METHODS = ["POST", "PUT", "GET", "DELETE"];
+const METHODS = ["POST", "PUT", "PATCH", "GET", "DELETE"];
+/** The examples that can't succeed here, with their status. */
+const REFUSALS: Readonly<Record<string, number>> = {
+  "GET /v1/live": 426,
+  "POST /v1/setup": 403,
+  // The node was not installed from the package.
+  "POST /v1/nodes/{id}/restart": 409,
+  "POST /v1/updates/rollout/resume": 409,
+};
+
+interface Reply {
+  readonly status: number;
+  readonly body: string;
+}
 
 interface Description {
   readonly paths: Readonly<Record<string, Readonly<Record<string, object>>>>;
 }
 
 test("the page of the HTTP API has every request that a node answers, with an example", async (context) => {
-  const { url, socket, secret } = await documentedNode(context);
+  const { node, url, socket } = await documentedNode(context);
+  const { token } = await node.createToken({ name: "Script", role: "use" });
+  await node.addAdministrator({ name: "Nora", password: "correct horse battery staple" });
   const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as Description;
   const described = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
@@ -27,40 +42,48 @@ test("the page of the HTTP API has every request that a node answers, with an ex
     return {
       request,
       command: command
-        .replace(/http:\/\/127.0.0.1:8080|https:\/\/calendar.example/g, url)
-        .replace("$SECRET", secret)
+        .replace("http://127.0.0.1:8080", url)
+        .replace(CALENDAR_SERVER, url)
+        .replace("$TOKEN", token)
         .replace(/\S+\.sock/, socket),
     };
   });
   assert.deepEqual(examples.map(({ request }) => request).sort(), described.sort());
-  for (const [path, methods] of Object.entries(paths)) {
-    const filled = path.replaceAll(/\{\w+\}/g, "x");
-    const { headers } = await fetch(url + filled, { method: "OPTIONS" });
+
+  for (const path of Object.keys(paths)) {
+    const { headers } = await fetch(url + path.replaceAll(/\{\w+\}/g, "x"), { method: "OPTIONS" });
     const allowed = (headers.get("allow") ?? "").split(", ").filter((one) => one !== "HEAD");
-    const known = Object.keys(methods).map((method) => method.toUpperCase());
-    assert.deepEqual(allowed.sort(), known.sort(), path);
+    // For example, /v1/calendars/check is also the calendar of a room that is called "check".
+    const known = Object.entries(paths)
+      .filter(([other]) => new RegExp(`^${other.replaceAll(/\{\w+\}/g, "[^/]+")}$`).test(path))
+      .flatMap(([, methods]) => Object.keys(methods).map((method) => method.toUpperCase()));
+    assert.deepEqual(allowed.sort(), [...new Set(known)].sort(), path);
   }
 
   const rank = ({ request }: { readonly request: string }) =>
     METHODS.indexOf(request.split(" ")[0] ?? "");
+  const surprises: string[] = [];
   for (const { request, command } of examples.sort((one, other) => rank(one) - rank(other))) {
     if (command === "") continue;
-    const { status, body } = await run(command);
-    // These examples name things that this node does not have.
-    const wanted = /\{(id|pi|name|sha256)\}|\/v1\/(me|me\/request|recovery-key)$/.test(request)
-      ? 404
-      : 200;
-    if (request === "GET /v1/live") assert.equal(status, 426);
-    else if (request === "POST /v1/calendars/check") assert.match(body, /can't read the calendar/);
-    // Only a phone can send these for itself.
-    else if (request.includes("{person}")) assert.match(body, /^$|your device|nobody is called/);
-    else if (wanted === 404) assert.ok(status < 300 || status === 404, `${request}: ${body}`);
-    else assert.ok(status >= 200 && status < 300, `${request}: ${status} ${body}`);
-    assert.doesNotMatch(body, /unknown path/, request);
+    const reply = await run(command);
+    if (!isExpected(request, reply)) surprises.push(`${request}: ${reply.status} ${reply.body}`);
   }
+  assert.deepEqual(surprises, []);
 });
 
-async function run(command: string): Promise<{ readonly status: number; readonly body: string }> {
+function isExpected(request: string, { status, body }: Reply): boolean {
+  if (/unknown path/.test(body)) return false;
+  if (Object.hasOwn(REFUSALS, request)) return status === REFUSALS[request];
+  if (request === "POST /v1/calendars/check") return /can't read the calendar/.test(body);
+  // Only a phone can send these for itself.
+  if (request.includes("{person}")) return /^$|your device|nobody is called/.test(body);
+
+  // These examples name things that this node does not have.
+  const mayBeMissing = /\{(id|pi|name|mac|subnet|sha256)\}|\/v1\/me(\/request)?$/.test(request);
+  return (status >= 200 && status < 300) || (mayBeMissing && status === 404);
+}
+
+async function run(command: string): Promise<Reply> {
   const line = command.replace("curl ", "curl --silent --write-out '\\n%{http_code}' ");
   const { stdout } = await promisify(execFile)("sh", ["-c", line]);
   const end = stdout.lastIndexOf("\n");

@@ -4,37 +4,94 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
+import type { AccessDocument, AuditEventDocument } from "#office/access/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { SettingsDocument } from "#office/settings/schemas";
 import { launch, skip } from "../dashboard/chromium.ts";
+import { TokenHolder } from "../support/administrator.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { inRepository } from "../support/repository.ts";
 
 const guide = readFileSync(inRepository("docs/http.md"), "utf8");
+const NORA = { name: "Nora", password: "correct horse battery staple" };
 
-test("the guide's commands work, and its page shows a reading live", { skip }, async (context) => {
-  const office = RealOffice.empty(context);
-  const more = { sensors: [{ platform: "push", name: "desk" }] };
-  const [node] = await office.add({ name: "lab", office: undefined, more });
+/** The code block of each section of the guide by its heading, for the Pi at `api`. */
+function blocksFor(api: string): Map<string, string> {
+  const sections = guide.replaceAll("watercooler.local", new URL(api).host).split(/^#+ /m);
+  return new Map(
+    sections.flatMap((section) => {
+      const [heading = ""] = section.split("\n");
+      const [, block] = /^```\w+\n(.*?)^```/ms.exec(section) ?? [];
+      return block === undefined ? [] : [[heading, block] as const];
+    }),
+  );
+}
+
+test("the guide sets up an office with curl alone", async (context) => {
+  const [node] = await RealOffice.empty(context).add({
+    name: "lab",
+    office: undefined,
+    sensors: [],
+  });
   await node.up();
-  const secretFor = async (role: string): Promise<string> =>
-    JSON.parse((await node.cli("access", "add", role, "--role", role, "--json")).stdout).secret;
-  const view = await secretFor("view");
-  const env = { PATH: process.env.PATH, SECRET: await secretFor("push") };
-  const shell = async (script: string) => (await promisify(exec)(script, { env })).stdout;
+  const api = node.api ?? "";
+  const { setup_link = "" } = await node.send<AccessDocument>("GET", "/v1/access");
+  await node.send("POST", "/v1/setup", { code: setup_link.split("#setup=")[1], ...NORA });
 
-  const local = guide.replaceAll("watercooler.local", new URL(node.api ?? "").host);
-  const blocks = [...local.matchAll(/^```\w+\n(.*?)^```/gms)].map(([, text]) => text);
-  const [questions = "", push = "", html = ""] = blocks;
-  assert.match(await shell(questions), /^(?:\[.*\]\n){3}$/);
-  await shell(push);
+  const blocks = blocksFor(api);
+  const env: Record<string, string> = { PATH: process.env.PATH ?? "" };
+  const shell = async (script: string) => (await promisify(exec)(script, { env })).stdout;
+  const follow = async (heading: string, expected: number) => {
+    const command = blocks.get(heading) ?? assert.fail(`the guide has no section "${heading}"`);
+    blocks.delete(heading);
+    const output = await shell(`${command.trim()} --write-out '%{http_code}'`);
+    assert.equal(Number(output.slice(-3)), expected, `${heading}: ${output}`);
+    return JSON.parse(output.slice(0, -3) || "{}");
+  };
+
+  assert.match(await shell(blocks.get("HTTP API") ?? ""), /^(?:\[.*\]\n){3}$/);
+  env.SESSION = (await follow("Sign in", 201)).token;
+  const { token, id } = await follow("Create an API token", 201);
+  Object.assign(env, { TOKEN: token, TOKEN_ID: id });
+  const joinCode = await follow("Create a join code", 201);
+  assert.deepEqual([joinCode.state, joinCode.uses, typeof joinCode.code], ["open", 2, "string"]);
+  await follow("Add a room", 201);
+  await follow("Add a device", 201);
+  await follow("Send a reading", 202);
+  await follow("Change a setting", 200);
+  await follow("Revoke the API token", 204);
+  await follow("Sign out", 204);
+  assert.deepEqual([...blocks.keys()], ["HTTP API", "Your own live page"]);
+
+  for (const ended of [token, env.SESSION]) {
+    await assert.rejects(new TokenHolder(ended).send(api, "GET", "/v1/rooms"), { status: 401 });
+  }
+
+  // Everything that the revoked token has set is still there.
+  const library = await node.send<RoomDocument>("GET", "/v1/rooms/library");
+  assert.deepEqual([library.floor, library.readings.temperature?.value], ["2", 21.5]);
+  const { values } = await node.send<SettingsDocument>("GET", "/v1/settings");
+  assert.deepEqual(values.office, { time_zone: "Europe/Lisbon" });
+  const events = await node.send<AuditEventDocument[]>("GET", "/v1/audit-log");
+  assert.equal(events.find(({ key }) => key === "device/desk")?.who, "Setup script");
+});
+
+test("the guide's page shows a reading live", { skip }, async (context) => {
+  const office = RealOffice.empty(context);
+  const [node] = await office.add({ name: "lab" });
+  await node.up();
+  const screen = await node.createToken({ name: "Screen", role: "view" });
+  await node.push("box", 21.5);
 
   const file = join(office.folder, "office.html");
-  writeFileSync(file, html.replace("SECRET", view));
+  const html = blocksFor(node.api ?? "").get("Your own live page") ?? "";
+  writeFileSync(file, html.replace("TOKEN", screen.token));
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage();
   await page.goto(`file://${file}`);
   await page.getByText(": 21.5 °C").waitFor();
-  await shell(push.replace("21.5", "22"));
+  await node.push("box", 22);
   await page.getByText(": 22 °C").waitFor();
 
   const statusOf = (path: string, headers: Record<string, string> = {}) =>
@@ -42,7 +99,7 @@ test("the guide's commands work, and its page shows a reading live", { skip }, a
       url: node.api + path,
       headers,
     });
-  assert.equal(await statusOf("/v1/rooms", { Authorization: `Bearer ${view}` }), 200);
+  assert.equal(await statusOf("/v1/rooms", { ...screen.headers }), 200);
   assert.equal(await statusOf("/openapi.json"), 200);
   await assert.rejects(statusOf("/v1/rooms"), /Failed to fetch/);
 });

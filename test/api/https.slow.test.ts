@@ -3,8 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import test from "node:test";
-import { base64urlnopad } from "@scure/base";
-import { keptRootSeed } from "#trust/keys/root-key-file";
+import { Root } from "../support/administrator.ts";
 import { assertFailed, folder, run, start, writeConfig } from "../support/cli-harness.ts";
 import { freePorts } from "../support/node-process.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
@@ -41,9 +40,9 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   await until("the node", () => node.stdout.includes("https://"));
   const old = readFileSync(files.certificate_file, "utf8");
   // These problems are only for administrators.
-  const seed = keptRootSeed(join(dir, "data")) ?? assert.fail();
-  const key = { authorization: `Bearer ${base64urlnopad.encode(seed)}` };
-  const alerts = async (ca: string) => JSON.parse((await ask(port, ca, "/v1/alerts", key)).body);
+  const admin = await new Root(join(dir, "data")).createToken(`http://127.0.0.1:${port}`);
+  const alerts = async (ca: string) =>
+    JSON.parse((await ask(port, ca, "/v1/alerts", { ...admin.headers })).body);
   const expiry = async (ca: string) => faultsOf(await alerts(ca), "certificate-expiring");
   assert.equal((await expiry(old)).length, 1);
 

@@ -103,7 +103,10 @@ test("only administrators receive a chore, and hear of its end", async (context)
   const pi = await kitchenPi(context);
   const board = boardOf(pi);
   const { version } = board;
-  const chore = problemOf(fault("recovery-key-unsaved"), { subject: THE_OFFICE, room: "" });
+  const chore = problemOf(fault("influx-failing", { host: "influx.example", reason: "HTTP 500" }), {
+    subject: THE_OFFICE,
+    room: "",
+  });
   const list = context.mock.method(pi.use(alertsFeature), "list", () => [chore]);
   board.refresh(ALL, 1);
   assert.deepEqual(changesOf(board, version, "administrators").alerts, [chore]);

@@ -4,8 +4,7 @@ import test from "node:test";
 import { COALESCE_MS, LIVE_SOCKETS_MAX } from "#api/live/live";
 import { nodesFeature } from "#office/nodes/feature";
 import { overviewFeature } from "#office/overview/feature";
-import { endingChange } from "#trust/members/changes";
-import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
+import { removedPiTable } from "#trust/members/tables";
 import { ask, LiveReader, serve, systemClock } from "../support/api-harness.ts";
 import { reading } from "../support/example-views.ts";
 import type { MemoryPi } from "../support/memory-office.ts";
@@ -50,7 +49,9 @@ test("a reader receives a snapshot, then only changes", async (context) => {
   assert.deepEqual(Object.keys(change), ["type", "rooms"]);
   assert.match(JSON.stringify(change), /"room":"kitchen".*"value":23/);
   assert.doesNotMatch(JSON.stringify(change), /"room":"hall"/);
-  await pi.change([endingChange("removed-pi", hall.host.id, SIM_RECOVERY_KEY.id)]);
+  await pi.change([
+    removedPiTable.change({ node: hall.host.id, remover: pi.host.id }, { staying: [] }),
+  ]);
   const { type, gone, mesh } = await reader.message(2);
   assert.deepEqual([type, Object(gone).nodes], ["change", [hall.host.id]]);
   assert.equal(Object(mesh).digest, digestOf(pi));

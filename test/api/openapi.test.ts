@@ -9,7 +9,7 @@ interface Operation {
   readonly operationId: string;
   readonly summary: string;
   readonly parameters?: readonly { readonly name: string; readonly in: string }[];
-  readonly responses: Readonly<Record<string, { readonly description: string }>>;
+  readonly responses: Readonly<Record<string, { readonly description: string; headers?: object }>>;
 }
 
 interface Description {
@@ -59,6 +59,25 @@ test("every reference can be resolved", () => {
   ];
   assert.ok(refs.length > 20);
   for (const [, name = ""] of refs) assert.ok(name in description.components.schemas, name);
+});
+
+test("the headers for creating and for conditional changes are described", () => {
+  for (const { method, path, status, location, versionOf } of routes) {
+    const { responses, parameters = [] } = description.paths[path]?.[method.toLowerCase()] ?? {};
+    const headers = Object.keys(responses?.[status]?.headers ?? {});
+    const name = `${method} ${path}`;
+    assert.equal(headers.includes("Location"), status === 201, name);
+    assert.equal(location !== undefined, status === 201, name);
+    assert.equal(headers.includes("ETag"), versionOf !== undefined && status === 200, name);
+
+    const isConditional = versionOf !== undefined && method !== "GET";
+    assert.equal(
+      parameters.some((one) => one.name === "If-Match"),
+      isConditional,
+      name,
+    );
+    assert.equal(responses?.[412] !== undefined, isConditional, name);
+  }
 });
 
 test("a write says who may do it", () => {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { nodesFeature } from "#office/nodes/feature";
-import { nodeTable } from "#office/nodes/tables";
 import { pictureChanges, placeChange } from "#office/rooms/changes";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
 import { inRepository } from "../support/repository.ts";
@@ -39,24 +38,16 @@ test("rooms can be placed and removed, and scripts in the plan's picture don't r
   assert.match(String(shown.headers["content-security-policy"]), /default-src 'none'.*sandbox/);
 });
 
-test("without a link, only the pages of the office's Pis may use the API from another address", async (context) => {
+test("without a token, only the pages of the office's Pis may use the API from another address", async (context) => {
   const pi = await kitchenPi(context);
   const { office } = pi;
   const hall = await office.add("hall-pi", "hall");
-  const evil = await office.add("evil-pi", "evil");
   await office.run(10_000);
   hall.kill();
   await office.run(60_000);
-  const api = ["http://x; script-src *", "http://a b:1"];
-  const lie = nodeTable.encode({ name: "evil-pi", room: "evil", version: "1", addresses: [], api });
-  evil.context.mesh.write(nodeTable.name, lie, "durable");
-  await office.run(500);
-  const seen = (id: string) =>
-    pi
-      .use(nodesFeature)
-      .list()
-      .find((node) => node.id === id);
-  assert.deepEqual([seen(hall.host.id)?.state, seen(evil.host.id)?.api], ["lost", api]);
+  const nodes = pi.use(nodesFeature).list();
+  assert.equal(nodes.find(({ id }) => id === hall.host.id)?.state, "lost");
+
   const { port } = await serve(context, { pi, staticDir, hosts: ["watercooler.local"] });
   const opens = async (origin: string) => {
     const headers = { origin, "sec-fetch-site": "cross-site" };

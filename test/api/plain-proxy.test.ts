@@ -7,6 +7,8 @@ import test, { type TestContext } from "node:test";
 import { AddressLimits, REQUESTS_BURST_MAX } from "#api/auth/address-limits";
 import { Authorizer, markAsRoot } from "#api/auth/authorize";
 import { addressToCount } from "#api/auth/origin-check";
+import type { Need } from "#feature/caller";
+import { operation } from "#feature/operation";
 import { networkFeature } from "#office/network/feature";
 import { kitchenPi, optionsOf } from "../support/api-harness.ts";
 
@@ -26,31 +28,34 @@ async function office(context: TestContext) {
   const { search } = pi.use(networkFeature);
   context.mock.method(search, "isNear", async (ip: string) => ip === LAPTOP);
   context.mock.method(search, "macAt", async () => MAC);
-  return { pi, authorizer: new Authorizer(optionsOf(pi.context)) };
+  const authorizer = new Authorizer(optionsOf(pi.context));
+  const admit = (needs: Need, incoming: IncomingMessage) =>
+    authorizer.admit(operation({ at: "GET /", summary: "", needs, run: () => {} }), incoming);
+  return { pi, admit };
 }
 
 for (const place of [SOCKET_FILE, "127.0.0.1", LAPTOP]) {
   test(`a plain proxy at ${place} gives only a visitor's rights`, async (context) => {
-    const { pi, authorizer } = await office(context);
-    assert.equal((await authorizer.admit("use", requestFrom(place))).kind, "visitor");
-    for (const need of ["push", "administrator", "root"] as const) {
-      await assert.rejects(authorizer.admit(need, requestFrom(place)), { status: 401 }, need);
+    const { pi, admit } = await office(context);
+    assert.equal((await admit("use", requestFrom(place))).kind, "visitor");
+    for (const need of ["push", "admin", "root"] as const) {
+      await assert.rejects(admit(need, requestFrom(place)), { status: 401 }, need);
     }
 
     await pi.setOffice({ access: { visitors: "none" } });
-    await assert.rejects(authorizer.admit("view", requestFrom(place)), { status: 401 });
+    await assert.rejects(admit("view", requestFrom(place)), { status: 401 });
   });
 }
 
 test("a plain proxy in another network reads nothing", async (context) => {
-  const { authorizer } = await office(context);
-  await assert.rejects(authorizer.admit("view", requestFrom("10.9.9.9")), { status: 401 });
+  const { admit } = await office(context);
+  await assert.rejects(admit("view", requestFrom("10.9.9.9")), { status: 401 });
 });
 
 test("the clients of a plain proxy don't count as the owner of its computer", async (context) => {
-  const { authorizer } = await office(context);
+  const { admit } = await office(context);
   const macIn = async (version: string) => {
-    const caller = await authorizer.admit("view", requestFrom(LAPTOP, version));
+    const caller = await admit("view", requestFrom(LAPTOP, version));
     return (await caller.host())?.mac;
   };
   assert.deepEqual([await macIn("1.1"), await macIn("1.0")], [MAC, undefined]);

@@ -311,7 +311,7 @@ test("a visitor can read, but can't send readings", async (context) => {
   assert.equal((await ask(port, "/v1/network")).status, 200);
   const post = { method: "POST", headers: JSON_TYPE, body: JSON.stringify(PUSH) };
   const refused = await ask(port, "/v1/readings", { ...post, as: "visitor" });
-  assertProblem(refused, 401, /a link with the role "push"/);
+  assertProblem(refused, 401, /role "push"/);
   assert.match(refused.headers["www-authenticate"] ?? "", /^Bearer/);
   assert.equal(pushed().length, 0);
 });

@@ -12,11 +12,14 @@ const isInstalled = spawnSync("schemathesis", ["--version"]).status === 0;
 const skip = isInstalled ? false : "schemathesis is not installed: pip install schemathesis";
 
 test("random requests get the answers that /openapi.json describes", { skip }, async (context) => {
-  const { url, dir, secret } = await documentedNode(context);
-  // It takes the receipts of an output for a part of a person's request, which can be deleted.
-  const checks = ["--checks", "all", "--exclude-checks", "use_after_free"];
+  const { node, url, dir } = await documentedNode(context);
+  const admin = await node.createToken();
+  // Random sequences of requests take too long. resources.slow.test.ts follows the links instead.
+  const checks = ["--checks", "all", "--phases", "examples,coverage,fuzzing"];
+  // It doesn't see that /v1/rules/try also fits /v1/rules/{id}. http-examples.slow.test.ts does.
+  checks.push("--exclude-checks", "allow_header_conformance");
   // A visitor's requests would be refused before they reach most operations.
-  const bearer = ["--header", `Authorization: Bearer ${secret}`];
+  const bearer = ["--header", `Authorization: Bearer ${admin.token}`];
   const args = ["--config-file", CONFIG, "run", `${url}/openapi.json`, ...checks, ...bearer];
   // The same requests in each run.
   const limits = ["--max-examples", String(EXAMPLES_MAX), "--seed", "1", "--no-color"];

@@ -6,7 +6,8 @@ import test, { type TestContext } from "node:test";
 import { promisify } from "node:util";
 import { MINUTE_MS } from "#base/time/time";
 import { meetingAt, placesAt } from "#demo/habits";
-import { DEMO_OWNER } from "#demo/schemas";
+import { DEMO_ADMINISTRATOR } from "#demo/schemas";
+import type { NewSessionDocument } from "#office/access/schemas";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { FoundDocument } from "#office/devices/schemas";
@@ -16,6 +17,7 @@ import type { PersonDocument } from "#office/people/schemas";
 import type { ReportDocument } from "#office/report/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { TokenHolder } from "../support/administrator.ts";
 import {
   assertFailed,
   assertNoTrace,
@@ -118,8 +120,17 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     return expected.includes(bookings?.now ?? "") && (readings.count?.value ?? 0) === inside;
   });
 
-  const { name, password } = DEMO_OWNER;
-  const env = { WATERCOOLER_NAME: name, WATERCOOLER_PASSWORD: password };
+  const session = await fetch(new URL("/v1/sessions", office.dashboard), {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify(DEMO_ADMINISTRATOR),
+  });
+  const administrator = new TokenHolder(((await session.json()) as NewSessionDocument).token);
+  const { origin } = new URL(office.dashboard);
+  const problems = await administrator.send<AlertDocument[]>(origin, "GET", "/v1/alerts");
+  assert.doesNotMatch(JSON.stringify(problems), /administrator-added|token-/);
+
+  const { env } = administrator;
   const device = (...words: string[]) => run(["device", ...words, "--node", office.dashboard], env);
   let found: FoundDocument | undefined;
   await until("the air monitor is heard", async () => {

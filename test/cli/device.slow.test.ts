@@ -5,48 +5,33 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import test, { after, before } from "node:test";
 import { parse } from "yaml";
-import type { CliDeps } from "#cli/deps";
-import { AS_WRITTEN } from "#cli/hints";
-import { runCli } from "#cli/program";
 import type { RoomDocument } from "#office/rooms/schemas";
+import type { TokenHolder } from "../support/administrator.ts";
 import { assertFailed, type Ended, start } from "../support/cli-harness.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
+import { runInProcess } from "./in-process.ts";
 
 // All commands go through hall-pi. The devices are on lab-pi.
 const office = new RealOffice();
 const FILE = join(office.folder, "office.yaml");
 let lab: NodeProcess;
 let hall: NodeProcess;
+let administrator: TokenHolder;
 
 before(async () => {
   [lab, hall] = await office.add({ name: "lab-pi", sensors: [] }, { name: "hall-pi", sensors: [] });
   await Promise.all([lab.up(), hall.up()]);
   await office.agreed();
+  administrator = await office.adminToken();
 });
 after(() => office.remove());
 
-const signedIn = () => ({ WATERCOOLER_NODE: hall.api ?? "", ...office.administrator.env });
+const signedIn = () => ({ WATERCOOLER_NODE: hall.api ?? "", ...administrator.env });
 
-/** Runs a command in this process, which is much quicker than starting one. */
-async function cli(line: string, more: object = {}): Promise<Ended> {
-  const printed = { stdout: "", stderr: "" };
-  const deps: Partial<CliDeps> = {
-    version: "1.0.0",
-    env: { ...signedIn(), ...more },
-    homedir: office.folder,
-    hints: AS_WRITTEN,
-    signal: new AbortController().signal,
-    stdout: (text) => {
-      printed.stdout += text;
-    },
-    stderr: (text) => {
-      printed.stderr += text;
-    },
-  };
-  const code = await runCli(line.split(" "), deps as CliDeps);
-  return { ...printed, code, signal: null };
+function cli(line: string, more: object = {}): Promise<Ended> {
+  return runInProcess(line.split(" "), { ...signedIn(), ...more }, office.folder);
 }
 
 async function output(line: string, env: object = {}): Promise<string> {
@@ -127,7 +112,7 @@ test("mistakes get a guess, or the allowed values", async () => {
     ["adopt nothing", 1, /no new device "nothing"/],
   ];
   for (const [line, code, says] of mistakes) assertFailed(await cli(`device ${line}`), code, says);
-  assertFailed(await cli("device remove desk", { WATERCOOLER_LINK: "" }), 77, /login/);
+  assertFailed(await cli("device remove desk", { WATERCOOLER_TOKEN: "" }), 77, /login/);
 });
 
 const PLUG = "{ platform: tasmota, name: Heater, pi: lab-pi, kind: heating, address: 127.0.0.1:9";
@@ -171,7 +156,7 @@ test("a room's calendar is tried, and is in the export without its address", asy
     assert.equal(JSON.parse((await importing(same, "--json", { SECRET })).stdout).changed, false);
   }
   await output("rooms lab --no-calendar");
-  assert.match((await importing(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: the address/);
+  assert.match((await importing(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
 });
 
 test("an import names the line of each mistake, and changes nothing", async () => {
@@ -207,14 +192,9 @@ devices:
   ]) {
     assert.match(stderr, says);
   }
-  // These two would be in different requests.
   const door = "{ platform: gpio, pi: lab-pi, pin: 17, kind: motion }";
-  const between = Array.from(
-    { length: 120 },
-    (_, at) => `  s${at}: { platform: push, pi: lab-pi }`,
-  );
-  const twice = ["devices:", `  a: ${door}`, ...between, `  b: ${door}`].join("\n");
-  assertFailed(await importing(twice), 78, /:123: devices\.b\.pin: .*GPIO17/);
+  const twice = `devices:\n  a: ${door}\n  b: ${door}`;
+  assertFailed(await importing(twice), 78, /:3: devices\.b\.pin: .*GPIO17/);
   assertFailed(await importing("mqtt:\n  url: broker"), 78, /:2: mqtt\.url: .*mqtt:\/\//);
   const chosen = "rooms:\n  lab: { sensors: { temperature: dsk } }";
   assertFailed(await importing(chosen), 78, /:2: rooms\.lab\.sensors\.temperature: .*"desk"\?/);

@@ -6,8 +6,8 @@ import { createProgram } from "#cli/program";
 
 /** Option names, variables and keys of the configuration may have these words. */
 const FORBIDDEN =
-  /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|tokens?|invit\w+|admins?)\b(?!\.\w)/i;
-const COMMANDS_MAX = 25;
+  /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|owners?|invit\w+|(?<!share )links?)\b(?!\.\w)/i;
+const COMMANDS_MAX = 27;
 
 const program = await createProgram({ version: "1.0.0" } as CliDeps, () => {});
 
@@ -43,7 +43,7 @@ test("every command has help with an example, and --json", () => {
   }
 });
 
-test("the help says Pi, office, administrator, link and join code", () => {
+test("the help says Pi, office, administrator, API token and join code", () => {
   const lines = [program, ...all.map(([, command]) => command)].flatMap((one) =>
     helpOf(one).split("\n"),
   );

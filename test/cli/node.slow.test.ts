@@ -9,7 +9,6 @@ import {
   assertFailed,
   assertNoTrace,
   type Cli,
-  complaintsOf,
   folder,
   run,
   start,
@@ -63,7 +62,7 @@ test("commands with a real node, then Ctrl-C", async (context) => {
   const ask = async (...args: string[]) => {
     const ended = await run([...args, "--data", join(dir, "data")]);
     assert.equal(ended.code, 0, ended.stderr);
-    assert.equal(complaintsOf(ended), "");
+    assert.equal(ended.stderr, "");
     return ended.stdout;
   };
   await ask("device", "add", "push", "--name", "box");

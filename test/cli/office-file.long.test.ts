@@ -14,10 +14,11 @@ test("1,000 devices are imported, exported and removed", async (context) => {
   const pis = await office.add({ name: "pi-0", sensors: [] }, { name: "pi-1", sensors: [] });
   await Promise.all(pis.map((pi) => pi.up()));
   await office.agreed();
+  const administrator = await office.adminToken();
   const file = join(office.folder, "office.yaml");
   const cli = async (...words: string[]) => {
     const startMs = performance.now();
-    const env = { WATERCOOLER_NODE: pis[0].api ?? "", ...office.administrator.env };
+    const env = { WATERCOOLER_NODE: pis[0].api ?? "", ...administrator.env };
     const ended = await start(context, words, env).ended;
     context.diagnostic(`${words.join(" ")}: ${Math.round(performance.now() - startMs)} ms`);
     assert.equal(ended.code, 0, ended.stderr);
@@ -40,7 +41,7 @@ test("1,000 devices are imported, exported and removed", async (context) => {
   };
 
   writeFileSync(file, stringify({ devices: Object.fromEntries(devices) }));
-  assert.match((await cli("settings", "import", file)).stderr, /Stored 900 of 1000/);
+  await cli("settings", "import", file);
   assert.equal(await countOnOther(), DEVICE_COUNT);
   assert.equal((await cli("device", "list")).stdout.trimEnd().split("\n").length, DEVICE_COUNT + 1);
   writeFileSync(file, (await cli("settings", "export")).stdout);

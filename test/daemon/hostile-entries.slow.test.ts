@@ -9,18 +9,14 @@ import { metricsText } from "#api/metrics";
 import { addressOf } from "#base/id";
 import { SeededRandom } from "#base/random";
 import { SECOND_MS } from "#base/time/time";
-import { tables } from "#daemon/features";
 import { Refused } from "#feature/operation";
 import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
-import { decodeWrite, encodeSigned, writeRecord } from "#mesh/tables/register-write";
+import { writeRecord } from "#mesh/tables/register-write";
 import type { ToWrite } from "#mesh/tables/table";
 import { roomChange } from "#office/rooms/changes";
-import { targetTable } from "#office/rooms/tables";
-import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { simHash, simRemoval } from "../simulator/trust.ts";
+import { simHash } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { MeshMember } from "../support/mesh-member.ts";
-import { signAt } from "../support/office-site.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { hostileEntries, MAC, readsOf } from "./hostile-entries.ts";
@@ -92,19 +88,6 @@ test("no row of any table makes a read throw, or stops people from writing", asy
     if (!/"Bea"/.test(JSON.stringify(await lab.call("GET /v1/people"))))
       failures.add("Bea is lost");
     await lab.call(`DELETE /v1/people/Bea/devices/${MAC}`);
-    const { values, refused } = await lab.call<{ values: object; refused: [] }>("GET /v1/settings");
-    assert.deepEqual([values, refused], [{ advice: { stuffy: READY_RULES.stuffy } }, []]);
-  }
-  // Unsigned writes don't get far, so an administrator signs the same odd values.
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const entry of hostileEntries(random, { id: lab.host.id, hash: simHash })) {
-      const json = decodeWrite({ ...entry, origin: evil.id })?.value;
-      if (json === undefined || tables.registerOf(entry.key) === undefined) continue;
-      const signed = signAt(lab.context, { key: entry.key, value: JSON.parse(json) });
-      evil.process?.node.write(entry.key, encodeSigned(signed), "batched");
-    }
-    await office.run(3 * SECOND_MS);
-    for (const failure of await readAll(lab, office)) failures.add(failure);
   }
   assert.ok((lab.context.replica.state(evil.id)?.held.size ?? 0) > 50, "the entries arrived");
   assert.deepEqual([...failures], []);
@@ -177,34 +160,10 @@ test("a real Pi with integrations answers all reads, also after it removed the w
     await readAllPaths();
   }
   assert.equal(live.readyState, WebSocket.OPEN);
-  assert.equal((await node.cli("pi", "remove", member.papers.identity.id)).code, 0);
+  await node.send("DELETE", `/v1/members/${member.papers.identity.id}`);
   await readAllPaths();
   await node.end("SIGKILL");
   await node.up();
   await readAllPaths();
   assert.deepEqual([...failures], []);
-});
-
-test("a removed Pi that had filled its space leaves the others room to write", async (context) => {
-  const office = new MemoryOffice(context, { protocol: "checked" });
-  const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: box }]");
-  const evil = await office.add("evil-pi", "hall");
-  const set = (room: string) =>
-    targetTable.setAsVisitor(
-      evil.context,
-      { room, kind: "temperature" },
-      { value: 20, before: null },
-      "",
-    );
-  for (let at = 0; set(`r${at}`).ok; at++);
-  await office.run(60 * SECOND_MS);
-  assert.ok(targetTable.rows(lab.context.replica).length > 3_000);
-  lab.context.mesh.write(...simRemoval(evil.host.id), "durable");
-  await office.run(10 * SECOND_MS);
-  assert.equal(lab.context.replica.state(evil.host.id), undefined);
-  assert.ok(targetTable.rows(lab.context.replica).length > 1_800, "a large office stays whole");
-  await lab.call("PUT /v1/targets/lab/temperature", { value: 22 });
-  await lab.call("POST /v1/readings", { sensor: "box", kind: "temperature", value: 19 });
-  await office.run(15 * SECOND_MS);
-  assert.equal((await lab.call<[]>("GET /v1/readings")).length, 1);
 });

@@ -85,7 +85,6 @@ export function hostileEntries(
     links: ["", { active: [id] }],
     alive: ["", { uptimeMs: 1 }],
     faults: ["", { faults: [recordOfFault(fault("disk-low", { free_mb: 80 }))] }],
-    admitted: [id, { code: id, names: [name()], signature: new Uint8Array(64) }],
     sample: [
       pick(["box", device, pick(TEXTS)]),
       { room: "lab", everyMs: 9_000, readings: [reading] },
@@ -136,8 +135,17 @@ export function hostileEntries(
       },
     ],
     findings: ["", {}],
-    log: ["administrators/0", { count: 1, key: `device/${device}`, write: noise }],
-    "owner-request": ["0", { name: "Eve", key: id, proof: "a" }],
+    audit: [
+      "administrators/0",
+      {
+        count: 1,
+        key: `device/${device}`,
+        wallMs: now,
+        author: { kind: "token", name: "Eve" },
+        value: "{}",
+        before: "null",
+      },
+    ],
     subnet: [pick(SUBNETS), { ip: "10.0.0.2", macs: [MAC], routerMac: MAC, sweptUpTo: 1 }],
     "first-seen": ["0", { sightings: [{ id: MAC, firstWallMs: now, lastDay: 1 }] }],
     "phone-request": ["02:00:00:00:00:09", { sameOwnerAs: MAC }],
@@ -179,10 +187,11 @@ export function hostileEntries(
   };
   const write = (value: unknown) => {
     const seen = [{ origin: key, version: 1, wallMs: now, counter: 0 }];
-    const order = twist({ version: 1, counter: 0, below: 0, seen, who: "Ana" });
+    const order = twist({ version: 1, counter: 0, below: 0, seen });
+    const author = { kind: pick(["visitor", "administrator", "other"]), name: pick(TEXTS) };
     const json = pick([0, 1, 1, 1, 1]) === 0 ? undefined : JSON.stringify(value);
     const wallMs = pick([0, now, 253_402_300_799_999]);
-    return writeRecord.encode({ ...order, wallMs, json, copyOf: pick([undefined, key]) });
+    return writeRecord.encode({ ...order, wallMs, json, author, copyOf: pick([undefined, key]) });
   };
   const setting = (place: string, value: unknown) => ({
     key: `setting/${place}`,

@@ -110,6 +110,7 @@ async function main(): Promise<Record<string, number>> {
     broken.start();
     healthy.start();
     await until("health", async () => (await health(broken))?.status === "ok", START_MS_MAX);
+    broken.tokenHolder = await broken.createToken();
     assert.equal(await broken.push("box", 1), 202);
     await until("1 at the other", shows(healthy, "broken/box", 1), START_MS_MAX);
     // This commit may not be on the card yet when the problem begins.

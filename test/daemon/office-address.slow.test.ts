@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import test, { after, before } from "node:test";
-import type { Page } from "playwright-core";
-import { keyOfPassword } from "#api/client/passwords";
-import type { AccessDocument } from "#office/access/schemas";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { TargetDocument } from "#office/rooms/schemas";
@@ -11,7 +8,7 @@ import type { SettingsDocument } from "#office/settings/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import { card, screenshot } from "../dashboard/chromium.ts";
 import { removePi } from "../dashboard/remove-pi.ts";
-import { GuideOffice, guideOfficeMissing, OFFICE_URL, OWNER } from "../support/guide-office.ts";
+import { GuideOffice, guideOfficeMissing, NORA, OFFICE_URL } from "../support/guide-office.ts";
 import { type Host, ip } from "../support/lan.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { problemPattern, sentencesOf } from "../support/problems.ts";
@@ -92,7 +89,7 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   assertWithin(performance.now() - lostMs, 10_000);
   await card(page, "Room 2").getByRole("button", { name: "Raise the target" }).click();
   await until("the target is higher", () => target()?.value === 20.5);
-  assert.equal(target()?.who, OWNER.name, "she is still signed in");
+  assert.equal(target()?.who, NORA.name, "she is still signed in");
   const visitor = await office.open();
   assert.notEqual(await visitor.servingPi(), unplugged);
   await visitor.page.close();
@@ -208,26 +205,22 @@ const LOOT = `(async () => JSON.stringify({
   databases: await indexedDB.databases(),
 }))()`;
 
-test("a false page at the office's name finds no administrator's key", { skip }, async () => {
+test("a false page at the office's name finds no password, and no session of another tab", {
+  skip,
+}, async () => {
   const profile = await office.newProfile();
   const tab = await office.open("/", profile);
   await tab.signIn();
   await tab.page.evaluate("localStorage.bait = 'found'");
-  const id = office.working[0]?.get<AccessDocument>("/v1/access")?.office ?? assert.fail();
-  const { secret } = await keyOfPassword({ office: id, ...OWNER });
   await profile.route(`${OFFICE_URL}/`, (route) => route.fulfill({ body: "<p>False" }));
-  const assertFindsNothing = async (page: Page) => {
-    await page.getByText("False").waitFor();
-    const loot = String(await page.evaluate(LOOT));
-    assert.match(loot, /"bait":"found".*"databases":\[\]/);
-    assert.ok(!loot.includes(secret) && !loot.includes(OWNER.password), loot);
-    assert.doesNotMatch(loot, /[\w+/-]{32}/, "nothing is long enough for a key");
-  };
+
   const newTab = await profile.newPage();
   await newTab.goto(OFFICE_URL);
-  await assertFindsNothing(newTab);
-  await tab.page.reload();
-  await assertFindsNothing(tab.page);
+  await newTab.getByText("False").waitFor();
+  const loot = String(await newTab.evaluate(LOOT));
+  assert.match(loot, /"bait":"found".*"databases":\[\]/);
+  assert.doesNotMatch(loot, /wcs_/);
+  assert.ok(!String(await tab.page.evaluate(LOOT)).includes(NORA.password));
   await profile.close();
 });
 

@@ -9,7 +9,6 @@ import { until } from "../support/until.ts";
 
 /** For each private table: a key, and a value that contains a text. */
 const ROWS: Readonly<Record<string, (text: string) => unknown>> = {
-  "recovery-key": (sealed) => ({ to: OLIVIA.key.id, sealed }),
   "setting/mqtt.password": (value) => ({ value }),
   "device-password/heater": (text) => text,
   "phone/3c:22:fb:01:02:03": (person) => ({ person }),
@@ -23,9 +22,7 @@ function cardHas({ plan }: NodeProcess, text: string): boolean {
 
 test("a replaced value of each private table leaves every card", async (context) => {
   assert.deepEqual(
-    Object.keys(ROWS)
-      .map((key) => key.split("/")[0])
-      .sort(),
+    [...Object.keys(ROWS).map((key) => key.split("/")[0]), "password"].sort(),
     tables.privateRegisters.map(({ name }) => name).sort(),
   );
   const office = await RealOffice.start(context, ["lab", "hall"]);
@@ -43,4 +40,14 @@ test("a replaced value of each private table leaves every card", async (context)
     await office.change([{ key, value: valueWith("New") }], office.nodes[0]);
     await until(`no card has the old ${key}`, () => !office.nodes.some((pi) => cardHas(pi, old)));
   }
+
+  // No route shows the hash of a password, so the test reads it from the SD card.
+  const [first = assert.fail(), second = assert.fail()] = office.nodes;
+  const { id } = await first.send<{ id: string }>("POST", "/v1/administrators", OLIVIA);
+  const search = ["-rahoE", "--devices=skip", 'p=5\\$[^"]{66}', first.plan.data];
+  const [hash = ""] = spawnSync("grep", search, { encoding: "utf8" }).stdout.split("\n");
+  assert.notEqual(hash, "");
+  await office.agreed();
+  await second.send("PUT", `/v1/administrators/${id}/password`, { password: "another long one" });
+  await until("no card has the old hash", () => !office.nodes.some((pi) => cardHas(pi, hash)));
 });

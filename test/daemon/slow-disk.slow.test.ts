@@ -51,12 +51,13 @@ test("while the disk hangs, no write is acknowledged too early and no link is lo
   const both = [slow, well];
   await until("a link", () => both.every(({ log }) => log.includes("neighbor-up")), START_MS_MAX);
 
+  const { headers } = await slow.createToken();
   writeFileSync(stallFile, "");
   const startedMs = performance.now();
   const written = await fetch(`${slow.api}${PATH}?create=yes`, {
     method: "PUT",
     headers: {
-      authorization: `Bearer ${office.administrator.key.secret}`,
+      ...headers,
       "content-type": "application/json",
     },
     body: JSON.stringify({ value: 21 }),

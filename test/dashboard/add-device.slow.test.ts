@@ -243,7 +243,7 @@ test("the other choices store what was typed, and a conflict is shown at its fie
 
   const stored = () =>
     office.pis[0]?.get<Record<string, DeviceSettings>>("/v1/device-settings") ?? {};
-  await until("the Pi with the recovery key has them", () => "tasmota-plug" in stored());
+  await until("the first Pi has them", () => "tasmota-plug" in stored());
   const all = stored();
   const own = (id: string) => {
     const { name: _name, pi: _pi, ...settings } = all[id] ?? assert.fail(id);

@@ -1,26 +1,24 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { newKey } from "#api/client/keys";
 import type { AccessDocument } from "#office/access/schemas";
-import { pictureChanges } from "#office/rooms/changes";
+import { OLIVIA } from "../support/administrator.ts";
 import { run } from "../support/cli-harness.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { accessibilityIssues, card, launch, PHONE, screenshot, skip } from "./chromium.ts";
-import { KEY_MS_MAX, signedIn } from "./sign-in.ts";
+import { sendPassword, signedIn } from "./sign-in.ts";
 
-const CLOSED = "You need a link to see this office";
+const CLOSED = "This office is private";
 const PLAN = '<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30"/>';
 
-test("a closed office asks for a link, and with one all of it works", { skip }, async (context) => {
+test("a closed office asks for a share link, and with one all of it works", {
+  skip,
+}, async (context) => {
   const office = await RealOffice.start(context, ["lab", "hall"]);
   const [lab, hall] = office.nodes as [NodeProcess, NodeProcess];
-  const link = newKey();
-  const picture = { slot: 0, id: "ground", floor: "", type: "image/svg+xml" } as const;
-  await office.change([
-    { key: `link/${link.id}`, value: { name: "Wall", role: "view", endsMs: null } },
-    ...pictureChanges(picture, new TextEncoder().encode(PLAN)),
-  ]);
+  const wall = await office.createToken({ name: "Wall", role: "view" });
+  const picture = { type: "image/svg+xml", floor: "", data: btoa(PLAN) };
+  await lab.send("POST", "/v1/plan/pictures", picture);
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
@@ -38,9 +36,9 @@ test("a closed office asks for a link, and with one all of it works", { skip }, 
   await screenshot(page, "closed-phone");
 
   const refused = await run(["rooms", "--node", lab.api ?? ""]);
-  assert.match(refused.stderr, /use a link.*sudo.*watercooler login/);
+  assert.match(refused.stderr, /API token/);
 
-  await page.goto(`${lab.api}/#link=${link.secret}`);
+  await page.goto(`${lab.api}/#token=${wall.token}`);
   await card(page, "Hall").waitFor();
   await lab.push("box", 21);
   await office.agreed();
@@ -52,24 +50,24 @@ test("a closed office asks for a link, and with one all of it works", { skip }, 
   assert.ok(await page.evaluate("document.querySelector('.plan img').decode().then(() => true)"));
 
   await lab.end("SIGKILL");
-  await office.change([{ key: "room/hall", value: { name: "Lobby" } }], hall);
+  await hall.send("PATCH", "/v1/rooms/hall", { name: "Lobby" });
   await page.getByText("Lobby").first().waitFor();
-  await office.change([{ key: `link/${link.id}` }], hall);
+  await hall.send("DELETE", `/v1/tokens/${wall.id}`);
   await page.getByText(CLOSED).waitFor();
 });
 
-test("the first owner can set up an office from another network", { skip }, async (context) => {
+test("the first administrator can set up an office from another network", {
+  skip,
+}, async (context) => {
   const [pi] = await RealOffice.empty(context).add({ name: "lab", office: undefined, sensors: [] });
   await pi.up();
   const { hash } = new URL((await pi.get<AccessDocument>("/v1/access"))?.setup_link ?? "");
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage({ extraHTTPHeaders: { via: "1.1 proxy" } });
-  page.setDefaultTimeout(KEY_MS_MAX);
 
   await page.goto(`${pi.api}/${hash}`);
   await page.getByText(CLOSED).waitFor();
-  await page.getByRole("dialog").getByLabel("Name").fill("Nora");
-  await page.getByRole("dialog").locator("button[type=submit]").click();
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
   await signedIn(page);
 });

@@ -10,8 +10,7 @@ import { overviewFeature } from "#office/overview/feature";
 import type { OccupancyView } from "#office/rooms/views";
 import { ruleChange } from "#office/settings/changes";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { endingChange } from "#trust/members/changes";
-import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
+import { removedPiTable } from "#trust/members/tables";
 import { LiveReader, serve, trustEverybody } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
 import { card, openView, screenshot, skip, waitForText } from "./chromium.ts";
@@ -111,7 +110,9 @@ test("the page updates values and the state of nodes", { skip }, async (context)
   await page.locator("[aria-live=polite]", { hasText: "Lost contact with hall-pi" }).waitFor();
   await page.getByText(/connections, 1 offline$/).waitFor();
   await screenshot(page, "silent");
-  await pi.change([endingChange("removed-pi", hall.host.id, SIM_RECOVERY_KEY.id)]);
+  await pi.change([
+    removedPiTable.change({ node: hall.host.id, remover: pi.host.id }, { staying: [] }),
+  ]);
   await page.getByText("5 of 5 Pis online").waitFor();
   assert.deepEqual(problems, []);
 });
@@ -255,7 +256,9 @@ test("the page shows that no node answers, and continues when its own node is ba
   await screenshot(page, "lost");
   const listen = `127.0.0.1:${first.port}`;
   pi.measure(18.2);
-  await pi.change([endingChange("removed-pi", hall.host.id, SIM_RECOVERY_KEY.id)]);
+  await pi.change([
+    removedPiTable.change({ node: hall.host.id, remover: pi.host.id }, { staying: [] }),
+  ]);
   await serveDashboard(context, pi, { listen });
   await waitForText(card(page, "Kitchen"), /18\.2 °C/);
   await page.getByText("No Pi answers.").waitFor({ state: "detached" });
@@ -280,7 +283,7 @@ test("HTML and scripts in the names of nodes and rooms are shown as text", {
   const { port, stop, pi } = await serveKitchen(context);
   const evil = `<img src=x onerror="document.title='owned'">`;
   const api = ["javascript:document.title='owned'"];
-  // An honest Pi refuses such names, so only a lying one can list them.
+  // A Pi refuses to store such names, so the test puts them into its lists.
   const nodes = [...pi.use(nodesFeature).list(), node(2, "hall-pi", { name: evil, api })];
   context.mock.method(pi.use(nodesFeature), "list", () => nodes);
   const { rooms } = pi.use(overviewFeature);

@@ -4,10 +4,16 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { promisify } from "node:util";
-import type { DeviceDocument, DeviceSettings } from "#office/devices/schemas";
+import type {
+  DeviceDetailsDocument,
+  DeviceDocument,
+  DeviceSettings,
+} from "#office/devices/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { OLIVIA } from "../support/administrator.ts";
+import { textPattern } from "../support/catalogue-texts.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import {
@@ -19,6 +25,7 @@ import {
   skip,
   waitForText,
 } from "./chromium.ts";
+import { sendPassword, signedIn } from "./sign-in.ts";
 
 const MS_MAX = 60_000;
 
@@ -28,6 +35,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   const office = await RealOffice.start(context, ["hall-pi", "lab-pi"]);
   const [hall, lab] = office.nodes;
   assert.ok(hall && lab);
+  const olivia = await office.addAdministrator();
   const pi = (await lab.get<SelfDocument>("/v1/node"))?.id ?? "";
   const device = async (id: string) =>
     (await lab.get<DeviceDocument[]>("/v1/devices"))?.find((one) => one.id === id);
@@ -57,7 +65,10 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await page.goto(`${hall.api}/?degrees=F#/devices`);
   await unfold("Plug");
   await page.getByText("Only administrators can do this.").waitFor();
-  await page.goto(`${hall.api}/?degrees=F#link=${office.administrator.key.secret}`);
+  await page.locator(".new-device").getByRole("button", { name: "Sign in" }).click();
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
+  await signedIn(page);
+  await page.goto(`${hall.api}/?degrees=F#/`);
   await page.getByRole("link", { name: "Devices 2 new devices" }).click();
   await unfold("Plug");
   await page.getByLabel("What does it switch?").selectOption("heating");
@@ -83,11 +94,6 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await press("Lab");
   await page.getByRole("heading", { name: "Thermometer" }).waitFor();
   await until("it is in its Pi's room", async () => (await device("air"))?.room === "lab");
-  // From here on the Pi lies about the settings, and no form may sign that.
-  await page.route("**/v1/device-settings", async (route) => {
-    const all = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...all, air: { ...all.air, mounted_on: "door" } } });
-  });
   await unfold("Rename");
   await page.getByLabel("Name").fill("By the door");
   await press("Save");
@@ -99,7 +105,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await until("its Pi knows", async () => (await device("air"))?.room === "sala-de-reunioes");
 
   await unfold("Send values from a script");
-  await press("Create link");
+  await press("Create token");
   const command = (await page.locator(".copyable code").textContent()) ?? "";
   const values = page.locator(".current-readings");
   /** Runs the command, which sends 21.5 °C, until the page shows this. */
@@ -132,17 +138,28 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await page.getByText("the room uses only this sensor").waitFor();
   const room = await hall.get<RoomDocument>("/v1/rooms/sala-de-reunioes");
   assert.equal(room?.readings.temperature?.value, 25);
+
+  // Somebody else changes the device while its form is open. Only a field of the form conflicts.
+  const patchAir = (patch: object) =>
+    olivia.send(hall.api ?? "", "PATCH", "/v1/devices/air", patch);
+  const settings = async () =>
+    (await olivia.send<DeviceDetailsDocument>(hall.api ?? "", "GET", "/v1/devices/air")).settings;
+  const form = page.locator("form", { has: page.locator(".office-settings") });
   await unfold("Pi and settings");
-  // The form does not show the signed settings, so the page does.
-  page.once("dialog", (question) => void question.accept());
-  const [question] = await Promise.all([
-    page.waitForEvent("dialog"),
-    page.waitForResponse("**/v1/changes"),
-    press("Save"),
-  ]);
-  assert.match(question.message(), /name: "By the door"/);
-  const signed = await office.administrator.fetch(`${hall.api}/v1/device-settings`);
-  assert.doesNotMatch(await signed.text(), /mounted_on/);
+  await form.getByLabel("Pi", { exact: true }).selectOption({ label: "hall-pi" });
+  await patchAir({ update_interval: "2h" });
+  await press("Save");
+  await waitForText(form.getByRole("alert"), textPattern("common", "changedMeanwhile"));
+  assert.equal((await settings())?.pi, pi);
+
+  await patchAir({ name: "At the door" });
+  await press("Save");
+  await form.getByRole("status").waitFor();
+  const saved = await settings();
+  assert.notEqual(saved?.pi, pi);
+  assert.deepEqual([saved?.name, saved?.update_interval], ["At the door", "2h"]);
+  await patchAir({ name: "By the door", pi });
+  await shows("77.0 °F");
 
   await page.getByRole("link", { name: "Sala de reuniões" }).click();
   await waitForText(page.locator(".devices li"), /By the door.*Working.*77\.0.°F.*lab-pi/);
@@ -185,7 +202,9 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await tap("Raise the target");
       await waitForText(thermostat, /21\.5° until midnight.*Set by/);
       assert.deepEqual(await accessibilityIssues(visitor), []);
-      await visitor.getByText("Only administrators and people with a link can switch").waitFor();
+      await visitor
+        .getByText("Only administrators and people with a share link can switch")
+        .waitFor();
       await visitor.getByText("Last changes").click();
       await waitForText(visitor.locator(".outputs details"), /\d\d:\d\d on /);
       await tap("Make this the usual temperature");

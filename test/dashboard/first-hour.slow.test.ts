@@ -122,7 +122,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   // No press is lost, also if the answer to an earlier one arrives in between.
   await waitForText(room, /Target 21\.0°/);
   const raise = () => room.getByRole("button", { name: "Raise the target" }).click();
-  const sent = mobile.waitForRequest((request) => request.url().endsWith("/v1/changes"));
+  const sent = mobile.waitForRequest((request) => request.url().endsWith(TARGET));
   await raise();
   await sent;
   await raise();
@@ -176,14 +176,14 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await mobile.goto(`http://${second.address}:8080/#/settings`);
   await mobile.getByText("Only administrators can do this.").waitFor();
 
-  // Links lead to the office, not to one Pi.
-  const office = /^http:\/\/watercooler\.local(?::8080)?\/#/m;
+  // Share links lead to the office, not to one Pi.
+  const office = /http:\/\/watercooler\.local(?::8080)?\/#token=/;
   await desk.goto(`${at}/#/access`);
-  await desk.getByText("Add a link").click();
+  await desk.getByRole("button", { name: "Create an API token" }).click();
   await desk.getByLabel("Who or what is it for?").fill("Eva");
-  await desk.getByRole("button", { name: "Create link" }).click();
-  assert.match((await desk.locator(".copyable code").textContent()) ?? "", office);
-  assert.match(pi.cli("access", "add", "Wall", "--role", "view").stdout, office);
+  await desk.getByRole("button", { name: "Create token" }).click();
+  assert.match((await desk.locator("code", { hasText: "#token=" }).textContent()) ?? "", office);
+  assert.match(pi.cli("token", "create", "Wall", "--role", "view").stdout, office);
 
   // The page of another website in a colleague's browser.
   await desk.route("http://evil.example/", (route) => route.fulfill({ body: "<p>Hello" }));

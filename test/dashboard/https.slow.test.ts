@@ -4,17 +4,17 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { makeLink } from "#api/client/access";
 import type { TargetDocument } from "#office/rooms/schemas";
 import { generateKeyPem, identityFromPem } from "#trust/keys/identity";
 import { enrol } from "#trust/members/enrol";
-import { holderOf } from "../support/administrator.ts";
+import { OLIVIA } from "../support/administrator.ts";
 import { BOX } from "../support/devices.ts";
 import { freePorts, NodeProcess } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { opensslCertificate } from "../support/openssl-certificate.ts";
 import { until } from "../support/until.ts";
 import { launch, skip as noBrowser, WHOLE_CHROMIUM } from "./chromium.ts";
+import { sendPassword, signedIn } from "./sign-in.ts";
 
 /** This tool adds a certificate to the ones that Chromium trusts. */
 const CERTUTIL = "certutil";
@@ -94,13 +94,19 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
     "a name that is not in the certificate",
   );
 
-  const own = node.api ?? "";
-  const session = await holderOf(root.value).session(own);
-  const link = await makeLink(session, { name: "Rui", role: "use", endsMs: null });
-  await holderOf(root.value).change(own, [...(await node.devices(BOX)), TARGET_RULE]);
+  await node.addAdministrator();
+  await node.change([...(await node.devices(BOX)), TARGET_RULE]);
   assert.equal(await node.push("box", 21), 202);
-  await page.goto(`${url}#link=${link.secret}`);
-  await page.getByRole("button", { name: "Set target" }).click();
+  await page.reload();
+  await page.getByRole("button", { name: "Sign in" }).click();
+  await page.getByLabel("Stay signed in").check();
+  await sendPassword(page, OLIVIA.name, OLIVIA.password);
+  await signedIn(page);
+
+  const newTab = await page.context().newPage();
+  await newTab.goto(url);
+  await signedIn(newTab);
+  await newTab.getByRole("button", { name: "Set target" }).click();
   const who = async () => (await node.get<TargetDocument>("/v1/targets/pi/temperature"))?.who;
-  await until("the link has set the target", async () => (await who()) === "Rui");
+  await until("the new tab has set the target", async () => (await who()) === OLIVIA.name);
 });

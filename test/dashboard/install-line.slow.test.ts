@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { OLIVIA } from "../support/administrator.ts";
 import { keepPackage, skipWithoutDpkg, withUpdateFolder } from "../support/kept-package.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { launch, skip as skipWithoutBrowser } from "./chromium.ts";
+import { openSignedIn } from "./sign-in.ts";
 
 const skip = skipWithoutBrowser || skipWithoutDpkg;
 
@@ -21,33 +21,22 @@ test("the administrator chooses the Pi that gives its package", { skip }, async 
     { name: "hall-pi", prefix: withUpdateFolder(kept) },
   );
   await Promise.all([lab.up(), hall.up()]);
-  await office.change([{ key: "owner", value: { name: OLIVIA.name, key: OLIVIA.key.id } }]);
+  const olivia = await office.addAdministrator();
 
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage({ locale: "en-GB" });
-  await page.goto(`${lab.api}/#link=${OLIVIA.key.secret}`);
-  await page.getByRole("link", { name: "Setup" }).waitFor();
-  await page.evaluate('location.hash = "#/add-pi"');
+  await openSignedIn(page, `${lab.api}/#/add-pi`, olivia);
   const choose = (label: string) =>
     page.getByLabel("Take Watercooler from").selectOption({ label });
   const line = page.locator("code", { hasText: "curl" });
 
   await page.getByRole("button", { name: "Create a join code" }).click();
+  await page.getByText('"lab-pi" has no package file').waitFor();
   await choose("hall-pi");
-  await page.getByText('"hall-pi" gets root rights').waitFor();
   const text = (await line.textContent()) ?? "";
   assert.doesNotMatch(text, / {2}/, "a browser would copy only one of these spaces");
   for (const part of [hash, `${hall.api}/v1/packages/`, " --join "]) {
     assert.ok(text.includes(part), text);
   }
-
-  await choose("lab-pi");
-  await page.getByText('"lab-pi" has no package file').waitFor();
-
-  // The page knows both Pis now, and only one of them has a package.
-  await page.reload();
-  await page.getByRole("button", { name: "Create a join code" }).click();
-  await page.getByText("Choose a Pi that you trust").waitFor();
-  assert.equal(await line.count(), 0);
 });

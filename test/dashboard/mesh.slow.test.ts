@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
-import { keyOfPassword } from "#api/client/passwords";
-import { DEMO_OWNER } from "#demo/schemas";
+import { DEMO_ADMINISTRATOR } from "#demo/schemas";
+import type { NewSessionDocument } from "#office/access/schemas";
 import { deviceChange } from "#office/devices/changes";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { placeChange, targetChange } from "#office/rooms/changes";
 import type { PlanDocument, RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
-import { KeyHolder } from "../support/administrator.ts";
+import { TokenHolder } from "../support/administrator.ts";
 import { freePorts } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
 import { inRepository } from "../support/repository.ts";
@@ -27,7 +27,7 @@ const MEASUREMENTS = 15;
 interface Demo {
   readonly urls: readonly string[];
   readonly child: ChildProcess;
-  readonly owner: KeyHolder;
+  readonly administrator: TokenHolder;
 }
 
 /** Starts a demo of three real nodes. */
@@ -49,8 +49,14 @@ async function startDemo(context: TestContext): Promise<Demo> {
   const urls = nodes.map(({ api }) => api);
   const areConnected = async () => (await mesh(urls[0] ?? "")).active.length === 2;
   await until("all three are connected", areConnected, MEET_MS_MAX);
-  const office = (await mesh(urls[0] ?? "")).mesh;
-  return { urls, child, owner: new KeyHolder(await keyOfPassword({ office, ...DEMO_OWNER })) };
+
+  const reply = await fetch(`${urls[0]}/v1/sessions`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify(DEMO_ADMINISTRATOR),
+  });
+  const { token } = (await reply.json()) as NewSessionDocument;
+  return { urls, child, administrator: new TokenHolder(token) };
 }
 
 async function mesh(url: string): Promise<MeshDocument> {
@@ -63,12 +69,12 @@ async function targetOn(url: string): Promise<RoomTargetDocument> {
 }
 
 /** Gives a Pi a device that takes values for any room. Returns the function that sends one. */
-async function addScript(owner: KeyHolder, url: string, room: string) {
+async function addScript(administrator: TokenHolder, url: string, room: string) {
   const { id: pi, name } = (await (await fetch(`${url}/v1/node`)).json()) as NodeDocument;
-  await owner.change(url, [deviceChange(name, { platform: "push", name, pi })]);
+  await administrator.change(url, [deviceChange(name, { platform: "push", name, pi })]);
   return async (value: number) => {
     const body = JSON.stringify({ sensor: name, kind: "light", value, room });
-    const reply = await owner.fetch(`${url}/v1/readings`, { method: "POST", body });
+    const reply = await administrator.fetch(`${url}/v1/readings`, { method: "POST", body });
     assert.equal(reply.status, 202, await reply.text());
   };
 }
@@ -92,9 +98,9 @@ function pidOf({ child }: Demo, name: string): number {
 async function measureDelays(
   page: Page,
   url: string,
-  owner: KeyHolder,
+  administrator: TokenHolder,
 ): Promise<readonly number[]> {
-  const push = await addScript(owner, url, "desk");
+  const push = await addScript(administrator, url, "desk");
   const delays: number[] = [];
   for (let index = 0; index < MEASUREMENTS; index++) {
     // The difference is larger than the deadband for light.
@@ -136,11 +142,11 @@ test("the page works with a real mesh: a target, a split network, and a node tha
 
   // Only a room in which something follows the target offers one.
   // After hours, the open space saves until it gets a target.
-  await demo.owner.change(home, [targetChange("open-space", "temperature", 21, null)]);
+  await demo.administrator.change(home, [targetChange("open-space", "temperature", 21, null)]);
   await card(page, "Open space").getByRole("button", { name: "Raise the target" }).waitFor();
   assert.equal(await card(page, "Kitchen").getByRole("button").count(), 0);
   await screenshot(page, "demo");
-  await demo.owner.change(home, [TARGET_RULE]);
+  await demo.administrator.change(home, [TARGET_RULE]);
 
   // A target that is set on this page reaches the other nodes.
   await card(page, "Kitchen").getByRole("button", { name: "Set target" }).click();
@@ -160,7 +166,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await page.getByRole("link", { name: "Unplug a Pi" }).waitFor();
 
   // The page shows floor plan changes from another node, and can move another Pi.
-  await demo.owner.change(second, [placeChange("kitchen", { x: 0.25, y: 0.5 })]);
+  await demo.administrator.change(second, [placeChange("kitchen", { x: 0.25, y: 0.5 })]);
   await page.getByRole("link", { name: "Floor plan" }).click();
   const pin = page.locator(".plan .pin", { hasText: "Kitchen" });
   await page.locator('.pin[style*="left: 25%"]', { hasText: "Kitchen" }).waitFor();
@@ -213,7 +219,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await until("the third node knows the new room", named, MEET_MS_MAX);
   await openView(page, "Office");
 
-  const delays = await measureDelays(page, home, demo.owner);
+  const delays = await measureDelays(page, home, demo.administrator);
   const median = delays[Math.floor(delays.length / 2)] ?? 0;
   console.log(`a change is on the page after ${Math.round(median)} ms (median)`);
 
@@ -251,7 +257,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await openView(page, "Office");
   process.kill(pidOf(demo, "open-space-pi"), "SIGKILL");
   // In a room of its own: the last value of the dead node still counts for a while in the others.
-  const push = await addScript(demo.owner, second, "Bench 2");
+  const push = await addScript(demo.administrator, second, "Bench 2");
   await push(4_321);
   await waitForText(card(page, "Bench 2"), /4,321/);
   assert.equal(await page.evaluate("window.sameDocument"), true);
@@ -263,8 +269,8 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await page.getByRole("link", { name: "open-space-pi", exact: true }).click();
   await page.getByLabel("Replace with").selectOption({ label: "kitchen-pi" });
   await screenshot(page, "replace");
-  page.once("dialog", (question) => void question.accept());
   await page.getByRole("button", { name: "Replace open-space-pi" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Replace open-space-pi" }).click();
   await page.getByText("kitchen-pi has replaced open-space-pi.").waitFor();
   await page.getByText("2 of 2 Pis online").waitFor();
   await page.getByRole("link", { name: "All Pis" }).click();

@@ -4,9 +4,11 @@ import type { Page } from "playwright-core";
 import type { Values } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
+import { OLIVIA } from "../support/administrator.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { accessibilityIssues, launch, screenshot, skip } from "./chromium.ts";
+import { signIn } from "./sign-in.ts";
 
 const START_MS_MAX = 60_000;
 
@@ -115,9 +117,9 @@ test("an administrator sets advice and takes a change back, without YAML", {
 
   const page = await browser.newPage({ viewport: { width: 1_280, height: 900 }, locale: "en-GB" });
   page.setDefaultTimeout(START_MS_MAX);
-  // The page takes any key in place of a link's, which spares the time for a password.
-  const signIn = (api?: string) => page.goto(`${api}/#link=${office.administrator.key.secret}`);
-  await signIn(node.api);
+  await office.addAdministrator();
+  await page.goto(`${node.api}/`);
+  await signIn(page, OLIVIA.name, OLIVIA.password);
   await page.getByRole("link", { name: "Setup" }).click();
   await openPage(page, "Rules");
   const save = () => page.getByRole("button", { name: "Save", exact: true }).click();
@@ -177,7 +179,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await page.getByRole("heading", { name: "Who is in" }).click();
   await field("Away after").fill("5");
   await field("Away after: unit").selectOption("s");
-  // The changes stay while she looks elsewhere, and another page leads back to the mistake.
+  // The changes stay while the user looks elsewhere, and another page leads back to the mistake.
   await page.getByRole("link", { name: "Office", exact: true }).click();
   await page.getByRole("link", { name: "Setup not saved yet" }).click();
   await page.getByRole("link", { name: "Rules not saved yet" }).waitFor();
@@ -220,8 +222,8 @@ test("an administrator sets advice and takes a change back, without YAML", {
     return lost.length > 0;
   };
   await until("both know both changes", met, START_MS_MAX);
-  await signIn(other.api);
   await page.goto(`${other.api}/#/settings/rules`);
+  await signIn(page, OLIVIA.name, OLIVIA.password);
   await page.getByText(/same setting .* \(.+\) chose .+, which applies/).waitFor();
   await screenshot(page, "settings-conflict");
   const shown = async () => (await other.get<SettingsDocument>("/v1/settings"))?.values;
@@ -231,9 +233,11 @@ test("an administrator sets advice and takes a change back, without YAML", {
   assert.notDeepEqual(await shown(), before);
   assert.equal(await page.getByRole("button", { name: "Use this one instead" }).count(), 0);
 
-  // Limits are typed and shown in the page's unit.
-  await signIn(node.api);
+  // The restarted Pi has another port, for which the browser has no session.
   await page.goto(`${node.api}/?language=en&degrees=F#/settings/rules`);
+  await signIn(page, OLIVIA.name, OLIVIA.password);
+
+  // Limits are typed and shown in the page's unit.
   await page.getByRole("button", { name: /Above 78\.8\s°F for 15\smin/ }).click();
   await field("Limit").last().fill("78");
   await item("blinds").locator(".more summary").click();

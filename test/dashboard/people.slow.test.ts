@@ -4,7 +4,6 @@ import type { Page } from "playwright-core";
 import { phoneChange } from "#office/people/changes";
 import { peopleFeature } from "#office/people/feature";
 import type { PersonDocument } from "#office/people/schemas";
-import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import {
   accessibilityIssues,
@@ -96,7 +95,7 @@ test("a phone can be registered, keeps its name with a new address, and can be r
   assert.deepEqual(problems, []);
 });
 
-test("without the code it takes an administrator two taps, and she can remove a person", {
+test("without the code it takes an administrator two taps, who can also remove a person", {
   skip,
 }, async (context) => {
   const { port, registered, browseAs, openAsAdministrator } = await servePeople(context, ["Ana"]);
@@ -129,6 +128,25 @@ test("without the code it takes an administrator two taps, and she can remove a 
   assert.deepEqual(problems, []);
 });
 
+test("people can remove their own phone, whatever visitors may do", { skip }, async (context) => {
+  const { pi, port, registered, browseAs } = await servePeople(context, ["Ana", "Rui"]);
+  await pi.setOffice({ access: { visitors: "view" } });
+  browseAs(macOf(1));
+  const { page, problems } = await openPage(browser, context, port);
+  await openView(page, "People");
+  await button(page, "Remove my phone").click();
+  await page.getByText("Removed from all Pis.").waitFor();
+  assert.deepEqual(registered(), [[macOf(2), "Rui"]]);
+
+  await pi.setOffice({ access: { visitors: "none" } });
+  browseAs(macOf(2));
+  await page.reload();
+  await page.locator(".closed-office").getByRole("button", { name: "Remove my phone" }).click();
+  await page.getByText("This phone is no longer registered.").waitFor();
+  assert.deepEqual(registered(), []);
+  assert.deepEqual(problems, []);
+});
+
 test("the cookie does not bring back a phone that was removed", { skip }, async (context) => {
   const { pi, port, registered, browseAs } = await servePeople(context, ["Rui"]);
   await pi.change([phoneChange(privateMacOf(2), "Rui", "00000000")]);
@@ -142,7 +160,7 @@ test("the cookie does not bring back a phone that was removed", { skip }, async 
   await page.reload();
   await page.getByRole("link", { name: "Register my phone" }).click();
   await page.getByText("Are you Rui?").waitFor();
-  assert.ok(!sent.includes("POST"));
+  assert.ok(!sent.includes("PUT"));
   assert.deepEqual(registered(), [[macOf(1), "Rui"]]);
 });
 
@@ -189,25 +207,24 @@ test("a person whom no Pi could see is never shown as away", { skip }, async (co
 });
 
 test("a person can be renamed, and back", { skip }, async (context) => {
-  const office = await RealOffice.start(context, ["pi"]);
-  const pi = office.nodes[0] ?? assert.fail();
-  await pi.change(["Ana", "Rui"].map((name, at) => phoneChange(macOf(at + 1), name)));
-  const names = async () =>
-    (await pi.get<PersonDocument[]>("/v1/people"))?.map(({ person }) => person);
-  const { page, problems } = await openPage(browser, context, Number(new URL(pi.api ?? "").port));
-  await page.goto(`${pi.api}/#link=${office.administrator.key.secret}`);
+  const { registered, openAsAdministrator } = await servePeople(context, ["Ana", "Rui"]);
+  const names = () =>
+    registered()
+      .map(([, person]) => person)
+      .sort();
+  const { page, problems } = await openAsAdministrator(browser);
   await openView(page, "People");
   await card(page, "Ana").getByRole("button", { name: "Rename" }).click();
   await page.getByLabel("Name").fill("Ana Silva ");
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByText("Ana is now called Ana Silva.").waitFor();
   await card(page, "Ana Silva").waitFor();
-  assert.deepEqual(await names(), ["Ana Silva", "Rui"]);
+  assert.deepEqual(names(), ["Ana Silva", "Rui"]);
   await screenshot(page, "renamed");
   await page.getByRole("button", { name: "Undo" }).click();
   await page.getByText("is now called").waitFor({ state: "detached" });
   await card(page, "Ana").waitFor();
-  assert.deepEqual(await names(), ["Ana", "Rui"]);
+  assert.deepEqual(names(), ["Ana", "Rui"]);
   assert.deepEqual(problems, []);
 });
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { keyOfPassword } from "#api/client/passwords";
 import type { TargetDocument } from "#office/rooms/schemas";
 import type { NodeProcess } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
@@ -8,7 +7,7 @@ import { RealOffice } from "../support/real-office.ts";
 import { missing, PROXY_NAME, startProxy } from "../support/reverse-proxy.ts";
 import { until } from "../support/until.ts";
 import { card, launch, screenshot, skip, waitForText } from "./chromium.ts";
-import { KEY_MS_MAX, sendPassword, signedIn } from "./sign-in.ts";
+import { sendPassword, signedIn } from "./sign-in.ts";
 
 /** Run this with `PROXY=caddy` after a change in Caddy's configuration. */
 const PROGRAM = process.env.PROXY === "caddy" ? "caddy" : "nginx";
@@ -21,8 +20,8 @@ test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has die
 }, async (context) => {
   const office = await RealOffice.start(context, ["lab", "hall"]);
   const [lab, hall] = office.nodes as [NodeProcess, NodeProcess];
-  const key = await keyOfPassword({ office: office.root.id, ...LOGIN });
-  await office.change([{ key: "owner", value: { name: LOGIN.name, key: key.id } }, TARGET_RULE]);
+  await office.addAdministrator(LOGIN);
+  await office.change([TARGET_RULE]);
   await lab.setOffice({ access: { host_names: [PROXY_NAME] } });
   await hall.push("box", 19.5);
   await office.agreed();
@@ -31,18 +30,17 @@ test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has die
   const browser = await launch({ flags: [`--host-resolver-rules=MAP ${PROXY_NAME} 127.0.0.1`] });
   context.after(() => browser.close());
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
-  page.setDefaultTimeout(KEY_MS_MAX / 2);
   const sockets = new Set<string>();
   page.on("websocket", (socket) => sockets.add(socket.url()));
 
   await page.goto(`https://${PROXY_NAME}:${port}/`);
-  await page.getByText("You need a link to see this office").waitFor();
+  await page.getByText("This office is private").waitFor();
   await page.getByRole("button", { name: "Sign in" }).first().click();
   await sendPassword(page, LOGIN.name, LOGIN.password);
   await signedIn(page);
 
   const target = () => hall.get<TargetDocument>(TARGET);
-  const stored = page.waitForResponse(/\/v1\/changes$/);
+  const stored = page.waitForResponse((reply) => reply.url().endsWith(TARGET));
   await card(page, "Hall").getByRole("button", { name: "Set target" }).click();
   assert.ok((await stored).ok());
   await until("the target is set", async () => (await target())?.who === LOGIN.name);
@@ -58,7 +56,7 @@ test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has die
   await screenshot(page, `through-${PROGRAM}`);
 });
 
-test("through a plain proxy_pass on a Pi without an owner, everybody is a visitor", {
+test("through a plain proxy_pass on a Pi without an administrator, everybody is a visitor", {
   skip: missing("nginx"),
 }, async (context) => {
   const office = RealOffice.empty(context);
@@ -72,7 +70,7 @@ test("through a plain proxy_pass on a Pi without an owner, everybody is a visito
   };
 
   assert.equal(await statusOf("PUT", TARGET, { value: 21 }), 200);
-  assert.equal(await statusOf("GET", "/v1/recovery-key"), 401);
+  assert.equal(await statusOf("GET", "/v1/tokens"), 401);
   assert.equal(await statusOf("POST", "/v1/readings", {}), 401);
   assert.match(await pi.text("/v1/access"), /setup_link/);
   assert.doesNotMatch(await (await fetch(`${url}/v1/access`)).text(), /setup_link/);

@@ -1,12 +1,9 @@
 import type { Page } from "playwright-core";
 
-/** Removes the Pi whose page is open, and keeps all Pis that have joined through it. */
+/** Removes the Pi whose page is open, and keeps everything that was added through it. */
 export async function removePi(page: Page, name: string): Promise<void> {
-  const button = page.getByRole("button", { name: `Remove ${name}` });
-  const removed = page.getByText(`${name} was removed`);
-  await button.click();
-
-  await removed.or(page.getByRole("checkbox")).first().waitFor();
-  if (!(await removed.isVisible())) await button.click();
-  await removed.waitFor();
+  const button = { name: `Remove ${name}` };
+  await page.getByRole("button", button).click();
+  await page.getByRole("dialog").getByRole("button", button).click();
+  await page.getByText(`${name} was removed`).waitFor();
 }

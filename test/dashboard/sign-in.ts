@@ -1,7 +1,7 @@
+import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-
-/** The limit for steps that compute a key from a password, on a busy machine. */
-export const KEY_MS_MAX = 120_000;
+import type { AccessDocument } from "#office/access/schemas";
+import { WAIT_MS_MAX } from "../support/until.ts";
 
 /** Fills in the open dialog and sends it. */
 export async function sendPassword(page: Page, name: string, password: string): Promise<void> {
@@ -14,7 +14,7 @@ export async function sendPassword(page: Page, name: string, password: string): 
 /** Waits for the name in the header. The error says what the dialog shows instead. */
 export async function signedIn(page: Page): Promise<void> {
   try {
-    await page.locator("header .account b").waitFor({ state: "attached", timeout: KEY_MS_MAX });
+    await page.locator("header .account b").waitFor({ state: "attached", timeout: WAIT_MS_MAX });
   } catch (cause) {
     const shown = await page.getByRole("dialog").allInnerTexts();
     throw new Error(`not signed in: ${JSON.stringify(shown)}`, { cause });
@@ -25,5 +25,17 @@ export async function signedIn(page: Page): Promise<void> {
 export async function signIn(page: Page, name: string, password: string): Promise<void> {
   await page.locator(".account").getByRole("button", { name: "Sign in" }).click();
   await sendPassword(page, name, password);
+  await signedIn(page);
+}
+
+/** Opens a URL of the dashboard with an existing session, which saves filling in the form. */
+export async function openSignedIn(page: Page, url: string, { token }: { readonly token: string }) {
+  const reply = await page.goto(new URL("/v1/access", url).href);
+  assert.ok(reply);
+  const { office } = (await reply.json()) as AccessDocument;
+  const session = JSON.stringify(JSON.stringify({ token, office }));
+  await page.evaluate(`sessionStorage.setItem("watercooler.session", ${session})`);
+
+  await page.goto(url);
   await signedIn(page);
 }

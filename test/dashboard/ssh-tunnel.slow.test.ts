@@ -1,18 +1,17 @@
-// Follows "A network with strangers" in docs/security.md, with OpenSSH.
+// Follows "HTTPS" in docs/security.md, with OpenSSH.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
-import { keyOfPassword } from "#api/client/passwords";
-import { OWNER } from "../support/guide-office.ts";
+import { NORA } from "../support/guide-office.ts";
 import { keepPackage, skipWithoutDpkg } from "../support/kept-package.ts";
 import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";
 import { inRepository } from "../support/repository.ts";
-import { until } from "../support/until.ts";
+import { until, WAIT_MS_MAX } from "../support/until.ts";
 import { CHROMIUM, launch, skip as noBrowser, screenshot } from "./chromium.ts";
-import { KEY_MS_MAX, sendPassword, signedIn } from "./sign-in.ts";
+import { sendPassword, signedIn } from "./sign-in.ts";
 
 const SSHD = "/usr/sbin/sshd";
 const TUNNEL = "127.0.0.1:8080";
@@ -58,7 +57,9 @@ function install(pi: Host, line: string): void {
   pi.start();
 }
 
-test("through an ssh tunnel, the owner signs in and adds a Pi", { skip }, async (context) => {
+test("through an ssh tunnel, an administrator signs in and adds a Pi", {
+  skip,
+}, async (context) => {
   const lan = new Lan([undefined, undefined, undefined]);
   context.after(() => lan.remove());
   const [pi, newPi, laptop] = lan.hosts as [Host, Host, Host];
@@ -67,8 +68,8 @@ test("through an ssh tunnel, the owner signs in and adds a Pi", { skip }, async 
   pi.env = { WATERCOOLER_UPDATE_DATA: kept };
   pi.start();
 
-  const key = await keyOfPassword({ office: lan.office.root.id, ...OWNER });
-  await pi.change([{ key: "owner", value: { name: OWNER.name, key: key.id } }]);
+  await until("the Pi answers", () => pi.get("/v1/node") !== undefined);
+  assert.equal(pi.send("POST", "/v1/administrators", NORA).status, "201");
   await pi.setOffice({ access: { visitors: "none" } });
   const tunnel = await openTunnel(context, laptop, pi);
 
@@ -79,40 +80,31 @@ test("through an ssh tunnel, the owner signs in and adds a Pi", { skip }, async 
   const browser = await launch({ program });
   context.after(() => browser.close());
   const page = await browser.newPage({ locale: "en-GB" });
-  page.setDefaultTimeout(KEY_MS_MAX);
+  page.setDefaultTimeout(WAIT_MS_MAX);
   const click = (name: string) => page.getByRole("button", { name }).first().click();
-
-  // Without the tunnel, the page advises against typing the recovery key.
-  await page.goto(`http://${pi.address}:8080`);
-  await click("Sign in");
-  await click("Forgot your password?");
-  await page.locator("code", { hasText: "watercooler recovery-key --owner" }).waitFor();
-  await screenshot(page, "recovery-key-over-http");
-  await page.goto("about:blank");
 
   const asked = new Set<string>();
   page.on("request", (request) => asked.add(new URL(request.url()).host));
   page.on("websocket", (socket) => asked.add(new URL(socket.url()).host));
   await page.goto(`http://${TUNNEL}`);
   await click("Sign in");
-  await sendPassword(page, OWNER.name, OWNER.password);
+  await sendPassword(page, NORA.name, NORA.password);
   await signedIn(page);
 
   await page.evaluate('location.hash = "#/add-pi"');
   await click("Create a join code");
   const source = page.getByLabel("Take Watercooler from");
-  await source.selectOption({ label: "pi-0" });
   install(newPi, (await page.locator("code", { hasText: "curl" }).textContent()) ?? "");
   await until("the new Pi has joined", () =>
     pi.text("/v1/nodes").includes(`${newPi.address}:8080`),
   );
 
-  // A stranger could answer for the other Pi, with the hash of her own package.
+  // A stranger could answer for the other Pi, with the hash of their own package.
   await source.selectOption({ label: "pi-1" });
   await page.getByText('"pi-1" does not answer this browser').waitFor();
   await screenshot(page, "through-ssh");
 
-  // She can also cut the tunnel, and wait for the page at a Pi's address.
+  // They can also cut the tunnel, and wait for the page at a Pi's address.
   tunnel.kill();
   await page.locator(".connection.lost").waitFor();
   assert.deepEqual([...asked], [TUNNEL]);

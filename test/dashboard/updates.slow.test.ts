@@ -11,6 +11,7 @@ import { pattern, textPattern } from "../support/catalogue-texts.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { accessibilityIssues, launch, screenshot, skip, waitForText } from "./chromium.ts";
+import { signIn } from "./sign-in.ts";
 
 const MS_MAX = 60_000;
 const LOG_LINE = "TypeError: <b>the sensor</b> has no address";
@@ -61,7 +62,7 @@ test("updates on the page of the Pis", { skip }, async (context) => {
   const browser = await launch();
   context.after(() => browser.close());
   await Promise.all([lab.up(), hall.up()]);
-  await office.change([{ key: "owner", value: { name: OLIVIA.name, key: OLIVIA.key.id } }], lab);
+  await office.addAdministrator();
 
   const page = await browser.newPage({ locale: "en-GB" });
   page.setDefaultTimeout(MS_MAX);
@@ -84,9 +85,7 @@ test("updates on the page of the Pis", { skip }, async (context) => {
   });
 
   await context.test("an administrator reads the log, and restarts a Pi", async () => {
-    await page.goto("about:blank");
-    await page.goto(`${lab.api}/#link=${OLIVIA.key.secret}`);
-    await page.getByRole("navigation").getByRole("link", { name: "Pis" }).click();
+    await signIn(page, OLIVIA.name, OLIVIA.password);
     await stopped.getByText("Last lines of the log").click();
     await stopped.getByText(LOG_LINE).waitFor();
     assert.deepEqual(await accessibilityIssues(page), []);
@@ -97,7 +96,7 @@ test("updates on the page of the Pis", { skip }, async (context) => {
     await waitForText(panel(page, "A Pi needs a restart"), /lab-pi.*Restarting/);
   });
 
-  await context.test("she resumes, and starts the next update with one tap", async () => {
+  await context.test("Olivia resumes, and starts the next update with one tap", async () => {
     await press(page, "Resume");
     await stopped.waitFor({ state: "detached" });
 
@@ -111,19 +110,19 @@ test("updates on the page of the Pis", { skip }, async (context) => {
     await screenshot(page, "updates-running");
   });
 
-  await context.test("she cancels the update, which is then offered again", async () => {
+  await context.test("Olivia cancels the update, which is then offered again", async () => {
     await press(page, "Cancel the update");
     await panel(page, "Updating to 99.0.0").waitFor({ state: "detached" });
     await panel(page, "99.0.0 is available").waitFor();
   });
 
-  await context.test("she turns automatic updates off for the whole office", async () => {
+  await context.test("Olivia turns automatic updates off for the whole office", async () => {
     await page.getByLabel("Update automatically").uncheck();
     const isOff = async () => (await hall.get<UpdatesDocument>("/v1/updates"))?.automatic === false;
     await until("the other Pi has the setting", isOff);
   });
 
-  await context.test("for the Pi without a source, she chooses a Pi for the line", async () => {
+  await context.test("for the Pi without a source, Olivia chooses a Pi for the line", async () => {
     await page.getByText("Update a Pi in its terminal").click();
     await page.getByLabel("Take Watercooler from").waitFor();
   });

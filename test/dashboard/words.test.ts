@@ -17,24 +17,22 @@ const CATALOGUES = [
   "updates",
   "week",
 ];
-/** The page says Pi, office, administrator, link and join code instead. */
+/** The page says Pi, office, administrator, API token and join code instead. */
 const OTHER_WORDS =
-  /(?<!\p{L})(?:nodes?|mesh(?:es)?|grants?|tokens?|invit\p{L}*|admins?|nós?|malhas?|convites?)(?!\p{L})/giu;
-
-/** Slack and InfluxDB call their secrets tokens, and the settings ask for them by that name. */
-const withoutTokens = (text: string) => text.replace(/tokens?/gi, "");
+  /(?<!\p{L})(?:nodes?|mesh(?:es)?|grants?|invit\p{L}*|admins?|nós?|malhas?|convites?)(?!\p{L})/giu;
+/** A command has to be quoted as it is typed. */
+const COMMAND = /sudo watercooler \w+/g;
 
 for (const name of CATALOGUES.flatMap((one) => [`en/${one}.json`, `pt-PT/${one}.json`])) {
   test(`${name} has one word for each thing`, () => {
     const texts = [...catalogueTexts(name).values()].join(" ");
     assert.ok(texts.length > 300);
-    const own = name.includes("settings") ? withoutTokens(texts) : texts;
-    assert.deepEqual(own.match(OTHER_WORDS), null);
+    assert.deepEqual(texts.replace(COMMAND, "").match(OTHER_WORDS), null);
   });
 }
 
 test("the descriptions of the settings, which the page shows, use the same words", () => {
-  assert.deepEqual(withoutTokens(JSON.stringify(officeJsonSchema())).match(OTHER_WORDS), null);
+  assert.deepEqual(JSON.stringify(officeJsonSchema()).match(OTHER_WORDS), null);
 });
 
 test("the page has a sentence for each reason of the updater", () => {

@@ -96,7 +96,7 @@ test("ansible: goes on past Pis that are off, and imports the office's file only
   const office = RealOffice.empty(context);
   const [pi] = await office.add({ name: "lab-pi", sensors: [] });
   await pi.up();
-  const program = `exec ${process.execPath} ${PROGRAM} "$@" --node ${pi.api} --link=${office.administrator.env.WATERCOOLER_LINK}`;
+  const program = `exec ${process.execPath} ${PROGRAM} "$@" --data ${pi.plan.data}`;
   writeFileSync(join(folder, "watercooler"), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
   const heater = { platform: "tasmota", pi: "lab-pi", address: "127.0.0.1:9", kind: "heating" };
   const host = {

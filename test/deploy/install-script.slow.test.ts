@@ -226,6 +226,19 @@ test("install.sh: hands a join code to the service, and deletes it from a card",
   assert.equal(given(), "OF-THE-CARD");
 });
 
+test("install.sh: refuses the data of 0.4.0, and changes nothing", (context) => {
+  const { folder, run, put } = machine(context, {});
+  put(PACKAGE);
+  mkdirSync(join(folder, "data"));
+  writeFileSync(join(folder, "data/membership.json"), '{ "credential": "AAAA" }');
+  const { status, stderr, done } = run("--join", "THE-CODE");
+  assert.deepEqual([status, done], [1, ""]);
+  assert.match(stderr, /0\.4\.0.*settings export.*settings import/s);
+
+  writeFileSync(join(folder, "data/membership.json"), '{ "format": 2, "credential": "AAAA" }');
+  assert.equal(run().status, 0);
+});
+
 test("install.sh: follows no link that the service has put into its folder", (context) => {
   const { folder, run, put } = machine(context, {});
   put(PACKAGE);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { keyRules, tables } from "#daemon/features";
 import { TableSet } from "#mesh/tables/table-set";
-import { simSigner } from "../simulator/trust.ts";
+import type { NewTokenDocument } from "#office/access/schemas";
 import { LiveReader, serve } from "../support/api-harness.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { ROOT } from "../support/repository.ts";
@@ -37,21 +37,42 @@ test("the README shows the example's files", () => {
   assert.deepEqual(readmeBlocks("ts"), new Map(files));
 });
 
-test("a link writes the note of its own room, and of no other", async (context) => {
+test("an API token writes the note of its own room, and of no other", async (context) => {
   const { lab } = await officeWithNotes(context);
-  const signer = simSigner("Rui");
-  const link = { name: "Rui", role: "use", endsMs: null, room: "lab" };
-  await lab.change([{ key: `link/${signer.id}`, value: link }]);
-  const sender = { key: signer.id, signer };
+  const wanted = { name: "Rui", role: "use", room: "lab" };
+  const { token: bearer } = await lab.call<NewTokenDocument>("POST /v1/tokens", wanted);
 
-  await lab.call("PUT /v1/notes/lab", NOTE, sender);
-  await assert.rejects(lab.call("PUT /v1/notes/kitchen", NOTE, sender), { status: 403 });
+  await lab.call("PUT /v1/notes/lab", NOTE, { bearer });
+  await assert.rejects(lab.call("PUT /v1/notes/kitchen", NOTE, { bearer }), { status: 403 });
 
-  const rows = noteTable.rows(lab.context.replica);
-  assert.deepEqual(
-    rows.map(({ key, who }) => [key, who]),
-    [["lab", "Rui"]],
-  );
+  assert.deepEqual(await lab.call("GET /v1/notes"), [{ room: "lab", ...NOTE }]);
+  assert.deepEqual(await lab.call("GET /v1/notes/lab"), { room: "lab", ...NOTE });
+  assert.equal(noteTable.row(lab.context.replica, "lab")?.author?.name, "Rui");
+});
+
+test("deleting a room deletes its note", async (context) => {
+  const { lab } = await officeWithNotes(context);
+  await lab.call("POST /v1/rooms", { name: "Attic" });
+  await lab.call("PUT /v1/notes/attic", NOTE);
+
+  await lab.call("DELETE /v1/rooms/attic");
+
+  assert.deepEqual(await lab.call("GET /v1/notes"), []);
+});
+
+test("a note is not overwritten with the ETag of an older version", async (context) => {
+  const { lab } = await officeWithNotes(context);
+  const { port } = await serve(context, { pi: lab });
+  await lab.call("PUT /v1/notes/lab", NOTE);
+  const response = await fetch(`http://127.0.0.1:${port}/v1/notes/lab`);
+  const sender = {
+    from: "socket",
+    headers: { "if-match": response.headers.get("etag") ?? "" },
+  } as const;
+
+  await lab.call("PUT /v1/notes/lab", { text: "Dry" }, sender);
+
+  await assert.rejects(lab.call("PUT /v1/notes/lab", NOTE, sender), { status: 412 });
 });
 
 test("a visitor writes no note", async (context) => {

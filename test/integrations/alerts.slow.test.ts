@@ -16,13 +16,7 @@ import { LOST, named, officeOf } from "./alert-office.ts";
 import { meshOf, type Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";
 
-/** The simulator has no list of members, so a Pi is told of a removal directly. */
-function remove({ pi }: Node, removed: Node): void {
-  const { replica } = pi.context;
-  const removals = { isChangedBy: () => false, nodesIn: () => [removed.pi.host.id] };
-  Object.assign(replica.ports, { removals });
-  replica.applyRemovals();
-}
+const remove = ({ pi }: Node, removed: Node) => pi.call(`DELETE /v1/members/${removed.pi.host.id}`);
 
 test("Pis that lose power together are one message, and one when they are back", (context) =>
   floorLosesPower(context, 5, 2));
@@ -59,12 +53,12 @@ test("of two Pis, the one without a network has no old news when it is back", as
 
 test("a power cut repeats nothing, and removing a Pi ends its alert", async (context) => {
   const { nodes, after, powerCut } = await officeOf(context, 3);
-  const [first, second, dead] = nodes;
+  const [first, , dead] = nodes;
   dead.pi.kill();
   assert.equal((await after(4)).length, 1);
   await powerCut();
   assert.deepEqual(await after(4), []);
-  for (const node of [first, second]) remove(node, dead);
+  await remove(first, dead);
   assert.deepEqual(await after(2), [solvedMessage(named(dead), "removed")]);
 });
 
@@ -74,14 +68,14 @@ test("an alert tells no secret, and removing the announcer repeats nothing", asy
   second.pi.context.run({
     faults: () => [fault("store-failing", { reason: "@all https://a/b " })],
   });
-  second.pi.context.run({ faults: () => [fault("recovery-key-unsaved")] });
+  second.pi.context.run({ faults: () => [fault("answer-too-long", { address: "192.0.2.7" })] });
   const said = alertMessage(
     named(second),
     sentenceOf("store-failing", { reason: "@ all (address) " }),
   );
   assert.deepEqual(await after(4), [said]);
   first.pi.kill();
-  remove(second, first);
+  await remove(second, first);
   assert.deepEqual(await after(4), []);
 });
 

@@ -111,6 +111,11 @@ export class FakeBroker {
     }
   }
 
+  /** Sends a message to every client, even one that has not subscribed to its topic. */
+  sendUnasked(topic: string, text: string): void {
+    for (const { events } of this.clients) events.received({ topic, text, published: "now" });
+  }
+
   /** The client of a dead process: its will is published. */
   disconnect(node: string): void {
     this.cut(this.clients.filter((client) => client.node === node));

@@ -92,7 +92,7 @@ test("Home Assistant gets the mesh over a real broker", { skip }, async (context
   const rooms = await threeRooms(context, {}, { mqtt, influx });
   const [, , kitchen] = rooms.nodes;
   const changes = await kitchen.devices({ outputs: [heater] });
-  assert.equal(await kitchen.write("POST", "/v1/changes", { changes }), 204);
+  await kitchen.change(changes);
   const office: Office = { broker, database, rooms, listener: await Listener.on(broker) };
   context.after(() => office.listener.client.endAsync(true));
   const part = (name: string, run: (office: Office) => Promise<void>) =>

@@ -323,6 +323,24 @@ test("with read-only targets, a thermostat is shown but takes no command", async
   assert.deepEqual(rig.set, []);
 });
 
+test("a command needs the setting `write`, even if the broker sends it unasked", async () => {
+  const writesWith = async (outputs: "read" | "write", targets: "read" | "write") => {
+    const { rig } = await heated(outputs, targets);
+    rig.broker.sendUnasked(SET_TOPIC, "20");
+    rig.broker.sendUnasked(`${ROOM_TOPIC}/thermostat/mode/set`, "off");
+    rig.broker.sendUnasked(`${ROOM_TOPIC}/output/heater/set`, "OFF");
+    await rig.pass(1_000);
+    return rig.set;
+  };
+
+  assert.deepEqual(await writesWith("read", "read"), []);
+  assert.deepEqual(await writesWith("write", "read"), ["Home Assistant kitchen heater off"]);
+  assert.deepEqual(await writesWith("read", "write"), [
+    "kitchen temperature 20",
+    "kitchen mode off",
+  ]);
+});
+
 test("a target or switch that becomes read-only is removed from Home Assistant", async () => {
   const { broker } = (await heated("write")).rig;
   const rig = new Rig(["only"], { targets: "read" });

@@ -67,7 +67,10 @@ test("answers contain names only if this is configured, and notify nobody", asyn
 test("an answer in a chat withholds what announcements withhold", async (context) => {
   const pi = await kitchenPi(context);
   const reason = "no answer from https://a.example/secret now";
-  const faults = [fault("recovery-key-unsaved"), fault("store-failing", { reason })];
+  const faults = [
+    fault("answer-too-long", { address: "192.0.2.7" }),
+    fault("store-failing", { reason }),
+  ];
   pi.context.run({ faults: () => faults });
   await pi.call("GET /v1/alerts");
 
@@ -75,7 +78,7 @@ test("an answer in a chat withholds what announcements withhold", async (context
   const node = { ...pi.context, config, services: pi.use(askFeature) };
   const answer = await replyTo("is everything working", node as unknown as IntegrationContext);
   assert.match(answer, /no answer from \(address\) now/);
-  assert.doesNotMatch(answer, /recovery/);
+  assert.doesNotMatch(answer, /192\.0\.2\.7/);
 });
 
 test("a long message fits ntfy in any script, and ends with a whole letter", () => {

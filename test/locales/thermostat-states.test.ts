@@ -97,7 +97,7 @@ test("the API explains a thermostat in English and in °C", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab", outputs);
   pi.measure(19);
 
-  const { because } = await pi.call<ThermostatDocument>("PUT /v1/thermostats/lab", { usual: 21 });
+  const { because } = await pi.call<ThermostatDocument>("PATCH /v1/thermostats/lab", { usual: 21 });
 
   const t = textsIn("en", "thermostat-states");
   assert.equal(because, t("sentences.working_timed", { setpoint: "21 °C", when: "18:00" }));

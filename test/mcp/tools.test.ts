@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { base64urlnopad } from "@scure/base";
 import { MINUTE_MS } from "#base/time/time";
 import { page } from "#mcp/tool";
 import { READING_TOOLS } from "#mcp/tools";
 import { calendarsFeature } from "#office/calendars/feature";
 import { phoneChange } from "#office/people/changes";
 import { roomsFeature } from "#office/rooms/feature";
-import { simSigner } from "../simulator/trust.ts";
-import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
+import { AS_ADMINISTRATOR, ask, assertProblem, headersOf, serve } from "../support/api-harness.ts";
 import { MemoryOffice } from "../support/memory-office.ts";
 
 const TARGET = { room: "Lab", kind: "temperature", value: 22 };
@@ -36,20 +34,17 @@ async function lab(context: TestContext) {
     const text: string = error?.message ?? result.content[0].text;
     return { text, isError: Boolean(error ?? result.isError), bytes: reply.bytes.length };
   };
-  const link = async (seed: number, limits: object) => {
-    const secret = base64urlnopad.encode(new Uint8Array(32).fill(seed));
-    const value = { name: "Ana", endsMs: null, ...limits };
-    await pi.change([{ key: `link/${simSigner(secret).id}`, value }]);
-    return { authorization: `Bearer ${secret}` };
-  };
-  return { pi, post, call, link, logged };
+  return { pi, post, call, logged };
 }
 
 test("a tool changes things only if writing is enabled, and the caller may", async (context) => {
-  const { pi, call, link } = await lab(context);
-  const others = [await link(1, { role: "view" }), await link(3, { role: "use", room: "hall" })];
-  const ana = await link(4, { role: "use" });
-  const log = await pi.call("GET /v1/log");
+  const { pi, call } = await lab(context);
+  const token = async (role: "view" | "use", room?: string) =>
+    headersOf(await pi.createToken({ name: "Ana", role, ...(room && { room }) }));
+  await pi.call("POST /v1/rooms", { name: "hall" });
+  const others = [await token("view"), await token("use", "hall")];
+  const ana = await token("use");
+  const log = await pi.call("GET /v1/audit-log");
   for (const [name, input] of Object.entries({ set_target: TARGET, switch_output: FAN_ON })) {
     assert.match((await call(name, input, AS_ADMINISTRATOR, "/mcp")).text, /not found/);
     for (const headers of others) assert.ok((await call(name, input, headers)).isError);
@@ -57,7 +52,7 @@ test("a tool changes things only if writing is enabled, and the caller may", asy
   // On loopback, a caller is a visitor and not the Pi.
   assert.ok((await call("set_target", { ...TARGET, value: 30 })).isError);
   assert.ok((await call("switch_output", FAN_ON)).isError);
-  assert.deepEqual(await pi.call("GET /v1/log"), log);
+  assert.deepEqual(await pi.call("GET /v1/audit-log"), log);
 
   assert.match((await call("set_target", TARGET)).text, /"targets":\{"temperature":"22 degC"/);
   assert.match((await call("set_target", { ...TARGET, value: "86F" }, ana)).text, /"30 degC"/);
@@ -67,8 +62,7 @@ test("a tool changes things only if writing is enabled, and the caller may", asy
 
 test("a visitor reads rooms and outputs", async (context) => {
   const { pi, call } = await lab(context);
-  await pi.change([{ key: "owner", value: { name: "Olivia", key: simSigner("olivia").id } }]);
-  await pi.switch("lab", "fan", { state: "on" }, simSigner("olivia"));
+  await pi.switch("lab", "fan", { state: "on" }, await pi.addAdministrator());
   await pi.office.run(1_000);
   assert.match((await call("get_rooms", {})).text, /"19.5 degC, \d+ s old"/);
   assert.match((await call("get_outputs", {})).text, /Olivia/);
@@ -164,7 +158,7 @@ test("a history has at most 100 rows, and keeps its extremes", async () => {
   const at = (step: number) => new Date(step * 5 * MINUTE_MS).toISOString();
   const points = Array.from({ length: 301 }, (_, step) => [at(step), 20, 19, step === 7 ? 31 : 21]);
   const history = { from: at(0), to: at(300), step_s: 300, points };
-  const api = { get: async () => history, change: async () => {} };
+  const api = { get: async () => history, send: async () => {} };
   const text = await READING_TOOLS.get_history?.run({ room: "lab", kind: "temperature" }, api);
   const { rows, step_s, lowest, mean, highest, cut } = JSON.parse(text ?? "");
   assert.deepEqual([rows.length, step_s, cut], [76, 1_200, undefined]);

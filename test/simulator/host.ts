@@ -2,6 +2,7 @@ import { utf8 } from "#base/bytes/bytes";
 import { addressOf, type NodeId, nodeIdOfKey } from "#base/id";
 import { silentLog } from "#base/log";
 import { randomInt, type SeededRandom } from "#base/random";
+import type { Signer } from "#base/signer";
 import type { Timers } from "#base/time/timers";
 import { keyRules } from "#daemon/features";
 import type { FeatureContext } from "#feature/feature";
@@ -10,17 +11,21 @@ import type { KeyRules } from "#mesh/key-rules";
 import type { OverlayParameters } from "#mesh/protocol/overlay/parameters";
 import type { Durability } from "#mesh/store/port";
 import { SelfPublisher } from "#office/nodes/self-publisher";
+import type { Membership } from "#trust/members/membership-file";
+import { type OpenedTrust, openTrust } from "#trust/open-trust";
 import { MemoryStore } from "../support/stand-ins/memory-store.ts";
 import type { SimClock } from "./clock.ts";
 import { SimDiscovery, type SimLan } from "./discovery.ts";
 import { codecOf, entryCodec, type Framing } from "./frames.ts";
 import { MESH_PORT, SimTransport } from "./transport.ts";
-import { keyOfName, type PeopleTrust, SIM_CREDENTIAL, simSign, simTrust } from "./trust.ts";
+import { keyOfName, SIM_CREDENTIAL, simSign, simTrust } from "./trust.ts";
 
 /** A process of a host: the daemon's own code on a simulated network and disk. */
 export interface SimProcess extends AssembledNode {
   readonly transport: SimTransport;
   readonly boot: string;
+  /** Only on a host with the trait `member`. */
+  readonly trust: OpenedTrust | undefined;
 }
 
 /** How a host differs from the others. */
@@ -31,10 +36,11 @@ export interface HostTraits {
   readonly machine?: string;
   readonly mesh?: string;
   readonly framing?: Framing;
+  /** A real key and credential, which are checked by the real rules. Needs "unchecked". */
+  readonly member?: { readonly signer: Signer; readonly membership: Membership };
 }
 
 export interface HostParts extends HostTraits {
-  readonly people?: PeopleTrust | undefined;
   readonly rules?: KeyRules | undefined;
   readonly clock: SimClock;
   readonly segment: SimLan;
@@ -73,7 +79,7 @@ export class SimHost {
   ) {
     this.identity = parts.identity ?? name;
     this.machine = parts.machine ?? name;
-    this.id = nodeIdOfKey(keyOfName(this.identity));
+    this.id = parts.member?.signer.id ?? nodeIdOfKey(keyOfName(this.identity));
   }
 
   get isRunning(): boolean {
@@ -98,12 +104,17 @@ export class SimHost {
     };
     const timers: Timers = { set: (ms, run) => clock.set(ms, guarded(run)) };
     const { name: host, id: self } = this;
-    const owner = { host, self, boot, mesh: this.parts.mesh ?? "" };
+    const { member } = this.parts;
+    const trust = member && openTrust(member.signer, member.membership);
+    const credential = member?.membership.credential ?? SIM_CREDENTIAL;
+    const owner = { host, self, boot, credential, mesh: this.parts.mesh ?? "" };
     const transport = new SimTransport(
       owner,
       segment.network,
       (event) => guarded(() => this.process?.node.onLink(event))(),
-      (peer) => this.process?.replica.isRetired(peer) !== true,
+      (peer) =>
+        trust?.mesh.admits(peer.self, peer.credential) ??
+        this.process?.replica.isRetired(peer.self) !== true,
     );
     const discovery = new SimDiscovery(transport, segment, random.fork(), timers.set);
     const addresses = () => [addressOf(this.name, MESH_PORT)];
@@ -111,11 +122,12 @@ export class SimHost {
       identity: {
         self: this.id,
         boot,
-        credential: SIM_CREDENTIAL,
+        credential,
         machine: this.machine,
-        sign: (body) => simSign(this.id, body),
+        sign: trust?.identity.sign ?? ((body) => simSign(this.id, body)),
       },
-      trust: { ...simTrust, ...this.parts.people },
+      trust: trust?.trust ?? simTrust,
+      prepare: (replica) => trust?.mesh.follow(replica),
       rules: this.parts.rules ?? keyRules,
       parameters,
       addresses,
@@ -129,7 +141,7 @@ export class SimHost {
       random: random.fork(),
       log: silentLog,
     });
-    this.process = { ...assembled, transport, boot };
+    this.process = { ...assembled, transport, boot, trust };
     segment.network.attach(transport);
     this.parts.onStart(this, this.process);
     assembled.node.begin();

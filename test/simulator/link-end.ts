@@ -6,6 +6,7 @@ export interface LinkOwner {
   readonly host: string;
   readonly self: NodeId;
   readonly boot: string;
+  readonly credential: Uint8Array;
   /** Links to other meshes are refused. */
   readonly mesh: string;
 }
@@ -16,7 +17,7 @@ export interface Endpoint {
   readonly self: NodeId;
   readonly owner: LinkOwner;
   readonly isUp: boolean;
-  admits(peer: NodeId): boolean;
+  admits(peer: LinkOwner): boolean;
   up(end: LinkEnd): void;
   receive(end: LinkEnd, frame: Uint8Array): void;
   lost(end: LinkEnd): void;

@@ -167,8 +167,8 @@ export class Network {
       if (!reachable || !now || to === undefined || !to.isUp) return fail("unreachable");
       if (to.self === from.self) return fail("self");
       if (expected !== undefined && to.self !== expected) return fail("wrong-identity");
-      const isMember = to.owner.mesh === from.owner.mesh && to.admits(from.self);
-      if (!isMember || !from.admits(to.self)) {
+      const isMember = to.owner.mesh === from.owner.mesh && to.admits(from.owner);
+      if (!isMember || !from.admits(to.owner)) {
         to.refuse(from.host, "not-member");
         return fail("not-member");
       }

@@ -3,7 +3,6 @@ import type { LinkEvent, LinkFailure, LinkStats, LinkTransport } from "#mesh/lin
 import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import type { Endpoint, LinkEnd, LinkOwner } from "./link-end.ts";
 import type { Network } from "./network.ts";
-import { SIM_CREDENTIAL } from "./trust.ts";
 
 export const MESH_PORT = 7946;
 
@@ -24,7 +23,7 @@ export class SimTransport implements LinkTransport, Endpoint {
     /** Passes an event to the process if it runs. */
     private readonly emit: (event: LinkEvent) => void,
     /** Whether this node accepts links to a peer. */
-    readonly admits: (peer: NodeId) => boolean,
+    readonly admits: (peer: LinkOwner) => boolean,
   ) {
     this.host = owner.host;
     this.self = owner.self;
@@ -79,7 +78,7 @@ export class SimTransport implements LinkTransport, Endpoint {
 
   up(end: LinkEnd): void {
     if (!this.isUp || end.state === "down") return this.network.reset(end);
-    const { self, boot, host } = end.far.transport.owner;
+    const { self, boot, host, credential } = end.far.transport.owner;
     const old = this.ends.get(self);
     if (old !== undefined) {
       const sameBoot = old.far.transport.owner.boot === boot;
@@ -93,7 +92,6 @@ export class SimTransport implements LinkTransport, Endpoint {
     end.state = "up";
     this.ends.set(self, end);
     const remote = addressOf(host, MESH_PORT);
-    const credential = SIM_CREDENTIAL;
     const hello = { boot, addresses: [remote], version: WIRE_VERSION, credential };
     this.emit({ type: "up", peer: self, hello, remote });
   }

@@ -1,11 +1,8 @@
-import { signChange } from "#api/client/changes";
 import { equalBytes, utf8 } from "#base/bytes/bytes";
-import type { Signer } from "#base/change";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import type { ReplicaPorts } from "#mesh/protocol/replica/replica";
-import { encodeSigned, orderRecord } from "#mesh/tables/register-write";
-import { endingChange } from "#trust/members/changes";
-import { removals } from "#trust/members/tables";
+import { writeRecord } from "#mesh/tables/register-write";
+import { removalIn, removedPiTable } from "#trust/members/tables";
 
 // Hashes and signatures for the simulation: fast and deterministic, but not secure.
 
@@ -50,39 +47,19 @@ export function keyOfName(name: string): Uint8Array {
 
 export const SIM_CREDENTIAL = utf8("member");
 
-/** Replaces a person's key pair: made from a name. */
-export function simSigner(name: string): Signer {
-  const id = nodeIdOfKey(keyOfName(name));
-  return { id, sign: (bytes) => simSign(id, bytes) };
-}
-
-/** The recovery key of every simulated office. */
-export const SIM_RECOVERY_KEY = simSigner("recovery key");
-
-/** The part of the rules that checks the changes of people. */
-export type PeopleTrust = Required<Pick<ReplicaPorts, "signatures" | "hash">>;
+/** The id of every simulated office. */
+export const SIM_OFFICE_ID = nodeIdOfKey(keyOfName("office"));
 
 export const simTrust: ReplicaPorts = {
-  signatures: {
-    office: SIM_RECOVERY_KEY.id,
-    verify: (signer, bytes, signature) => equalBytes(signature, simSign(signer, bytes)),
-  },
   hash: simHash,
   verify: (entry) => equalBytes(entry.signature, simSign(entry.origin, entry.body)),
   admit: (_, credential) => equalBytes(credential, SIM_CREDENTIAL),
-  removals,
+  removalIn,
 };
 
-/** The key and the value of an entry that removes a node, signed with the recovery key. */
+/** The key and the value of an entry that removes a node. */
 export function simRemoval(node: NodeId): readonly [key: string, value: Uint8Array] {
-  const { key, value } = endingChange("removed-pi", node, SIM_RECOVERY_KEY.id);
-  const order = orderRecord.encode({ wallMs: 1, counter: 0, seen: [], below: 0 });
-  const ports = {
-    hash: simHash,
-    randomBytes: (length: number) => new Uint8Array(length),
-    wallMs: () => 1,
-  };
-  const change = { key, value, after: 0, order };
-  const signed = signChange(SIM_RECOVERY_KEY, SIM_RECOVERY_KEY.id, change, ports);
-  return [key, encodeSigned(signed) ?? new Uint8Array()];
+  const key = removedPiTable.entryKey({ node, remover: SIM_OFFICE_ID });
+  const json = JSON.stringify({ staying: [] });
+  return [key, writeRecord.encode({ version: 1, wallMs: 1, counter: 0, seen: [], below: 0, json })];
 }

@@ -16,7 +16,6 @@ import { Watcher } from "./rules/watcher.ts";
 import { Scheduler } from "./scheduler.ts";
 import { Trace } from "./trace.ts";
 import type { SimTransport } from "./transport.ts";
-import type { PeopleTrust } from "./trust.ts";
 import { Violation } from "./violation.ts";
 
 export interface WorldOptions {
@@ -25,8 +24,6 @@ export interface WorldOptions {
   readonly framing?: Framing;
   /** "unchecked" saves a fifth of the time, for tests of other things than the protocol. */
   readonly protocol?: "checked" | "unchecked";
-  /** Real cryptography, for tests of the client. */
-  readonly people?: PeopleTrust;
   /** Default: those of the program. For tests with a table of their own. */
   readonly rules?: KeyRules;
   /** Receives each line of the event log. */
@@ -76,7 +73,6 @@ export class World implements SimLan {
   ): SimHost {
     const host = new SimHost(name, {
       framing: this.options.framing ?? "by-reference",
-      people: this.options.people,
       rules: this.options.rules,
       ...traits,
       clock: new SimClock(this.scheduler, rate),

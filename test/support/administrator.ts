@@ -1,94 +1,122 @@
-import { createPrivateKey } from "node:crypto";
+// Callers of a real Pi's API: root through the socket file, or the holder of a bearer token.
+//
+//   const root = new Root(dataDir);
+//   const screen = await root.createToken(api, { name: "Wall", role: "view" });
+//   const olivia = await root.addAdministrator(api);
+//   await olivia.send(api, "PATCH", "/v1/rooms/lab", { floor: "2" });
+
 import { existsSync } from "node:fs";
 import { Agent, fetch as fetchWith } from "undici";
-import { change, type Session } from "#api/client/access";
-import { bearerFor } from "#api/client/bearer";
-import { type Key, keyOfSeed } from "#api/client/keys";
-import { ownerSocket } from "#api/http/owner-socket";
+import { rootSocket } from "#api/http/root-socket";
 import type { Change } from "#base/change";
-import type { NodeId } from "#base/id";
-import type { AccessDocument } from "#office/access/schemas";
-import type { Identity } from "#trust/keys/identity";
-import { keptRootSeed } from "#trust/keys/root-key-file";
+import type { Role } from "#feature/caller";
+import type { NewSessionDocument, NewTokenDocument } from "#office/access/schemas";
+import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 
-/** A refusal of a Pi. */
-export class HttpError extends Error {
-  constructor(
-    readonly status: number,
-    text: string,
-  ) {
-    super(`HTTP ${status}: ${text}`);
-  }
+/** The administrator of most tests. */
+export const OLIVIA = { name: "Olivia", password: "gravel otter plum sonnet" };
+
+/** The body of `POST /v1/tokens`. */
+export interface TokenRequest {
+  readonly name: string;
+  readonly role: Role;
+  readonly room?: string;
+  readonly floor?: string;
+  readonly expires_at?: string;
 }
 
-/** The holder of a key, who talks to any Pi as the page does: the Pi never gets her secret. */
-export class KeyHolder {
-  constructor(readonly key: Key) {}
+interface Init {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
 
-  /** For the command line, which takes any key's secret in place of a link. */
+abstract class ApiUser {
+  /** Sends a request with this user's credentials. A body must be JSON text. */
+  fetch(url: string, init: Init = {}): Promise<Response> {
+    const type = init.body && { "content-type": "application/json" };
+    return this.fetchAuthorized(url, { ...init, headers: { ...type, ...init.headers } });
+  }
+
+  /** Sends a document to the Pi at `api`, and returns its answer. Throws `HttpError`. */
+  async send<T>(api: string, method: Method, path: string, body?: unknown): Promise<T> {
+    const json = body !== undefined && { body: JSON.stringify(body) };
+    const reply = await this.fetch(api + path, { method, ...json });
+    const text = await reply.text();
+    if (!reply.ok) throw new HttpError(reply.status, text);
+    return text === "" ? (undefined as T) : JSON.parse(text);
+  }
+
+  /** Sends the requests that make these changes. Throws `HttpError`. */
+  change(api: string, changes: readonly Change[]): Promise<void> {
+    return requestChanges(changes, (...request) => this.send(api, ...request));
+  }
+
+  /** Creates an API token, by default an admin token. Throws `HttpError`. */
+  async createToken(api: string, wanted: TokenRequest = ADMIN_TOKEN): Promise<TokenHolder> {
+    const { token } = await this.send<NewTokenDocument>(api, "POST", "/v1/tokens", wanted);
+    return new TokenHolder(token);
+  }
+
+  /** Adds an administrator and signs them in. Throws `HttpError`. */
+  async addAdministrator(api: string, account = OLIVIA): Promise<TokenHolder> {
+    await this.send(api, "POST", "/v1/administrators", account);
+    const { token } = await this.send<NewSessionDocument>(api, "POST", "/v1/sessions", account);
+    return new TokenHolder(token);
+  }
+
+  protected abstract fetchAuthorized(url: string, init: Init): Promise<Response>;
+}
+
+/** It raises no notice while the office has no administrator. */
+export const ADMIN_TOKEN: TokenRequest = { name: "Tests", role: "admin" };
+
+/** The holder of an API token or a session token, which works on every Pi that has heard of it. */
+export class TokenHolder extends ApiUser {
+  constructor(readonly token: string) {
+    super();
+  }
+
+  /** The id of the API token or the session. */
+  get id(): string {
+    return this.token.split("_")[1] ?? "";
+  }
+
+  /** The environment in which commands use this token. */
   get env(): Readonly<Record<string, string>> {
-    return { WATERCOOLER_LINK: this.key.secret };
+    return { WATERCOOLER_TOKEN: this.token };
   }
 
-  /** Sends a request with a signed bearer. A body must be a text. */
-  async fetch(url: string, init: RequestInit = {}): Promise<Response> {
-    const { origin, pathname, search } = new URL(url);
-    const { challenge } = await accessAt(origin);
-    const { method = "GET", body = "" } = init;
-    const request = { method, target: pathname + search, body: String(body) };
-    const headers = new Headers(init.headers);
-    headers.set("authorization", `Bearer ${bearerFor(this.key, challenge, request)}`);
-    if (body !== "") headers.set("content-type", "application/json");
-    return fetch(url, { ...init, headers });
+  get headers(): { readonly authorization: string } {
+    return { authorization: `Bearer ${this.token}` };
   }
 
-  /** For the functions of `api/client/access.ts`. They throw `HttpError`. */
-  async session(api: string): Promise<Session> {
-    const send: Session["send"] = async (method, path, body) => {
-      const reply = await this.fetch(api + path, {
-        method,
-        ...(body && { body: JSON.stringify(body) }),
-      });
-      const text = await reply.text();
-      if (!reply.ok) throw new HttpError(reply.status, text);
-      return text === "" ? undefined : JSON.parse(text);
-    };
-    return { office: (await accessAt(api)).office as NodeId, key: this.key, send };
-  }
-
-  /** Signs changes and sends them to a Pi. Throws `HttpError`. */
-  async change(api: string, changes: readonly Change[]): Promise<void> {
-    await change(await this.session(api), changes);
+  protected fetchAuthorized(url: string, init: Init): Promise<Response> {
+    return fetch(url, { ...init, headers: { ...this.headers, ...init.headers } });
   }
 }
 
-async function accessAt(api: string): Promise<AccessDocument> {
-  return (await (await fetch(`${api}/v1/access`)).json()) as AccessDocument;
+/** Root on the Pi with this data folder. */
+export class Root extends ApiUser {
+  constructor(private readonly dataDir: string) {
+    super();
+  }
+
+  protected async fetchAuthorized(url: string, init: Init): Promise<Response> {
+    return (await fetchAsRoot(this.dataDir, url, init)) as unknown as Response;
+  }
 }
 
-/** The holder of an office's recovery key, which counts as an administrator. */
-export function holderOf({ privateKeyPem }: Identity): KeyHolder {
-  const der = createPrivateKey(privateKeyPem).export({ type: "pkcs8", format: "der" });
-  return new KeyHolder(keyOfSeed(new Uint8Array(der.subarray(-32))));
-}
-
-/** An owner whose key needs no password, which would cost a second. */
-export const OLIVIA = { name: "Olivia", key: keyOfSeed(new Uint8Array(32).fill(7)) };
-
-/** Makes Olivia the owner of the office that a Pi has created itself. */
-export async function administratorOf(dataDir: string, api: string): Promise<KeyHolder> {
-  const seed = keptRootSeed(dataDir);
-  if (seed === undefined) throw new Error(`${dataDir} has no recovery key`);
-  const value = { name: OLIVIA.name, key: OLIVIA.key.id };
-  await new KeyHolder(keyOfSeed(seed)).change(api, [{ key: "owner", value }]);
-  return new KeyHolder(OLIVIA.key);
+/** Adds Olivia as an administrator through a Pi's socket file, and signs her in. */
+export function administratorOf(dataDir: string, api: string): Promise<TokenHolder> {
+  return new Root(dataDir).addAdministrator(api);
 }
 
 const agents = new Map<string, Agent>();
 
 /** Sends a request as root, through the socket file. A Pi with a full disk may have none. */
 export function fetchAsRoot(dataDir: string, url: string, init?: Parameters<typeof fetchWith>[1]) {
-  const socketPath = ownerSocket(dataDir, Number(new URL(url).port));
+  const socketPath = rootSocket(dataDir, Number(new URL(url).port));
   // No keep-alive: a busy test can miss that the Pi has closed a connection, and lose a request.
   const dispatcher =
     agents.get(socketPath) ?? new Agent({ connect: { socketPath }, pipelining: 0 });

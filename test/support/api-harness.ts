@@ -2,23 +2,21 @@ import assert from "node:assert/strict";
 import { type IncomingHttpHeaders, request } from "node:http";
 import { connect } from "node:net";
 import type { TestContext } from "node:test";
-import { base64urlnopad } from "@scure/base";
 import WebSocket from "ws";
 import type { AccessFacts } from "#api/auth/access-facts";
 import type { ApiOptions } from "#api/options";
 import { ApiServer } from "#api/server";
-import { equalBytes } from "#base/bytes/bytes";
 import { Counters } from "#base/counters";
 import { splitAddress } from "#base/id";
 import type { Log } from "#base/log";
 import type { Clock } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import { accessFacts } from "#daemon/access-facts";
-import type { ChangeListener, Feature, FeatureContext } from "#feature/feature";
+import type { ChangeListener, FeatureContext } from "#feature/feature";
+import { sha256Of } from "#office/access/credentials";
 import { accessFeature } from "#office/access/feature";
+import { tokenTable } from "#office/access/tables";
 import { sensorsFeature } from "#office/sensors/feature";
-import { membersFeature } from "#trust/members/feature";
-import { SIM_RECOVERY_KEY, simSign, simSigner } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "./memory-office.ts";
 import { until } from "./until.ts";
 
@@ -39,41 +37,48 @@ export async function kitchenPi(context: TestContext): Promise<MemoryPi> {
   return pi;
 }
 
-/** The header of an administrator's requests. The Pi signs her changes with this secret. */
-export const AS_ADMINISTRATOR = {
-  authorization: `Bearer ${base64urlnopad.encode(new Uint8Array(32))}`,
-};
+const ADMIN_TOKEN_ID = "ad".repeat(8);
+const ADMIN_TOKEN = `wct_${ADMIN_TOKEN_ID}_${"0".repeat(40)}`;
+
+/** The header with the admin token "Tests", which a served Pi stores when it is first sent. */
+export const AS_ADMINISTRATOR = { authorization: `Bearer ${ADMIN_TOKEN}` };
+
+function storeAdminToken(context: FeatureContext): void {
+  if (tokenTable.get(context.replica, ADMIN_TOKEN_ID) !== undefined) return;
+
+  const sha256 = sha256Of(context, ADMIN_TOKEN);
+  const created = { wallMs: 0, pi: context.self, name: "root" };
+  const token = { name: "Tests", role: "admin", sha256, created } as const;
+  assert.ok(tokenTable.set(context, ADMIN_TOKEN_ID, token).ok);
+}
+
+/** The header for the result of `pi.createToken` or `pi.addAdministrator`. */
+export function headersOf({ bearer }: { readonly bearer: string }) {
+  return { authorization: `Bearer ${bearer}` };
+}
 
 /** Makes a Pi treat every request as an administrator's, so that access rules refuse nothing. */
 export function trustEverybody(pi: MemoryPi): void {
   const access = pi.use(accessFeature);
   const callerOf = access.callerOf.bind(access);
-  access.callerOf = (sender) =>
-    callerOf({ ...sender, key: SIM_RECOVERY_KEY.id, signer: SIM_RECOVERY_KEY });
+  storeAdminToken(pi.context);
+  access.callerOf = (sender) => callerOf({ ...sender, bearer: ADMIN_TOKEN });
 }
 
-/** The options for an API on loopback that serves these features. Keys are the simulator's. */
+/** The options for an API on loopback that serves these features. */
 export function optionsOf(context: FeatureContext): ApiOptions {
-  const facts: AccessFacts = {
-    ...accessFacts(context),
-    verify: (key, bytes, signature) => equalBytes(signature, simSign(key, bytes)),
-    signerOf: (seed) =>
-      seed.some(Boolean) ? simSigner(base64urlnopad.encode(seed)) : SIM_RECOVERY_KEY,
+  const real = accessFacts(context);
+  const callerOf: AccessFacts["callerOf"] = (sender) => {
+    if (sender.bearer === ADMIN_TOKEN) storeAdminToken(context.use(accessFeature).context);
+    return real.callerOf(sender);
   };
-  return { listen: "127.0.0.1:0", hosts: [], context, facts };
+  return { listen: "127.0.0.1:0", hosts: [], context, facts: { ...real, callerOf } };
 }
-
-/** Stand-ins for the features that need keys, which a memory office does not have. */
-const KEYLESS: readonly (readonly [Feature, unknown])[] = [
-  [membersFeature, { context: {}, members: { documents: () => [], codes: () => [] } }],
-];
 
 /** The context for the API of a Pi in memory. Unlike the Pi, the API runs on real timers. */
 export function apiContextOf(pi: MemoryPi, clock: Clock, log: Log): FeatureContext {
-  const features = new Map([...pi.context.features, ...KEYLESS]);
-  const use = <T>(feature: Feature<T>) => features.get(feature) as T;
   const counters = new Counters(log, clock);
-  return { ...pi.context, features, use, clock, timers: systemTimers, log, counters };
+  return { ...pi.context, clock, timers: systemTimers, log, counters };
 }
 
 export type ServeOptions = Partial<ApiOptions> & { readonly clock?: Clock; readonly pi?: MemoryPi };
@@ -127,7 +132,7 @@ export interface Ask {
   readonly headers?: Record<string, string>;
   readonly body?: string | Uint8Array;
   readonly host?: string;
-  /** By default, reads have no key and writes have an administrator's. */
+  /** By default, reads have no token and writes have an admin token. */
   readonly as?: "visitor" | "administrator";
   /** With Content-Length, or in chunks. */
   readonly framing?: "length" | "chunked";

@@ -86,15 +86,10 @@ export async function run(
   return ended;
 }
 
-/** Standard error without the lines in which a command shows what it is about to sign. */
-export function complaintsOf({ stderr }: Pick<Ended, "stderr">): string {
-  return stderr.replace(/^(?:Signing|Taking) .*\n/gm, "");
-}
-
 /** Checks that it failed with this exit code and a single line. */
 export function assertFailed(ended: Ended, code: number, expected: RegExp): void {
   assert.equal(ended.code, code, `${ended.stdout}${ended.stderr}`);
-  assert.match(complaintsOf(ended), /^watercooler: [^\n]+\n$/);
+  assert.match(ended.stderr, /^watercooler: [^\n]+\n$/);
   assert.match(ended.stderr, expected);
   assertNoTrace(ended);
   assert.equal(ended.stdout, "");

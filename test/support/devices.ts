@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Change } from "#base/change";
-import { EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { type OutputConfig, parseDevice, type SensorConfig } from "#firmware-bridge/catalogue";
 import { deviceChange, passwordChange } from "#office/devices/changes";
 

@@ -3,7 +3,7 @@
 //
 //   const office = await GuideOffice.start();        // call `remove` at the end
 //   const tab = await office.open("/#/settings");
-//   await tab.signIn();                              // as the owner
+//   await tab.signIn();                              // as Nora
 //   await office.kill(await tab.servingPi());                // also unplug, plugIn, startAgain, addPi
 //   await office.sendNews(tab);
 
@@ -22,7 +22,7 @@ import { Device } from "./lan-devices.ts";
 import { underLoad, until, WAIT_MS_MAX } from "./until.ts";
 
 export const OFFICE_URL = "http://watercooler.local";
-export const OWNER = { name: "Nora", password: "gravel otter plum sonnet kiosk" };
+export const NORA = { name: "Nora", password: "gravel otter plum sonnet kiosk" };
 const LAPTOP_ADDRESS = "10.77.0.51";
 const AVAHI = "/usr/sbin/avahi-daemon";
 
@@ -46,9 +46,9 @@ export class Tab {
     return this.office.pis.find((pi) => pi.number === Number(number)) ?? assert.fail(footer);
   }
 
-  /** Signs the owner in. She stays so until the page is loaded again. */
+  /** Signs Nora in. She stays signed in for as long as the tab is open. */
   signIn(): Promise<void> {
-    return signIn(this.page, OWNER.name, OWNER.password);
+    return signIn(this.page, NORA.name, NORA.password);
   }
 
   /** Goes to a view such as "#/pis", without loading the page again. */
@@ -105,16 +105,15 @@ export class GuideOffice {
     return this.pis.filter((pi) => pi.isRunning && !this.unplugged.has(pi));
   }
 
-  /** Starts the first Pi. The owner opens the link that it prints, and chooses her password. */
+  /** Starts the first Pi. Nora opens the setup link that it prints, and chooses her password. */
   private async installFirstPi(): Promise<Host> {
     const pi = this.newMachine();
     this.pis.push(pi);
     await this.startAgain(pi);
     const { stdout } = pi.cli("status");
-    const [link = assert.fail(stdout)] =
-      /http:\/\/watercooler\.local\/#setup=\S+/.exec(stdout) ?? [];
+    const [link = assert.fail(stdout)] = /http:\/\/\S+\/#setup=\S+/.exec(stdout) ?? [];
     const tab = await this.open(link);
-    await sendPassword(tab.page, OWNER.name, OWNER.password);
+    await sendPassword(tab.page, NORA.name, NORA.password);
     await signedIn(tab.page);
     await tab.page.context().close();
     return pi;

@@ -1,11 +1,12 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ownerSocket } from "#api/http/owner-socket";
+import { rootSocket } from "#api/http/root-socket";
 import type { Change } from "#base/change";
+import { ADMIN_TOKEN, OLIVIA, TokenHolder } from "./administrator.ts";
+import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 import { PACKAGE_HINTS, PROGRAM } from "./cli-harness.ts";
-import { BOX, type DeviceLists, devicesOf } from "./devices.ts";
-import { officeChanges } from "./office-changes.ts";
+import { type DeviceLists, devicesOf } from "./devices.ts";
 import { RealOffice } from "./real-office.ts";
 import { WITH_TSX } from "./repository.ts";
 import { until } from "./until.ts";
@@ -179,11 +180,9 @@ export class Host {
   /** Runs a command on the host, and waits until it ends. */
   cli(...words: readonly string[]): { status: number | null; stdout: string; stderr: string } {
     const command = ["netns", "exec", this.name, process.execPath, PROGRAM, ...words];
-    const key = this.membership === "enrolled" && this.office.administrator.env;
     const env = {
       ...process.env,
       ...PACKAGE_HINTS,
-      ...key,
       ...fakeTime(this.wallClock),
       STATE_DIRECTORY: this.dataDir,
     };
@@ -240,7 +239,7 @@ export class Host {
   push(value: number): string {
     const status = this.pushToBox(value);
     if (status !== "404") return status;
-    this.send("POST", "/v1/changes", { changes: this.devices(BOX) });
+    this.send("PUT", `/v1/devices/pi-${this.number}-box`, { platform: "push", name: "box" });
     return this.pushToBox(value);
   }
 
@@ -260,40 +259,52 @@ export class Host {
    * Sends a request from the host itself. Returns the HTTP status and the document, if there is
    * one.
    */
-  send(
-    method: "POST" | "PUT" | "PATCH" | "DELETE",
-    path: string,
-    body?: object,
-  ): { status: string; text: string } {
+  send(method: Method, path: string, body?: unknown): { status: string; text: string } {
     const json = ["-H", "content-type: application/json", "-d", JSON.stringify(body)];
     const args = ["-X", method, "-w", "\n%{http_code}", ...(body === undefined ? [] : json)];
     const [text = "", status = ""] = (this.curl(path, args) ?? "").split(/\n(?=\d+$)/);
     return { status, text };
   }
 
-  /** Stores changes as an administrator, as soon as this Pi answers. */
-  async change(changes: readonly Change[]): Promise<void> {
-    await until(
-      "it takes the changes",
-      () => this.send("POST", "/v1/changes", { changes }).status === "204",
-    );
+  /** Sends the requests that make these changes, as soon as this Pi answers. */
+  change(changes: readonly Change[]): Promise<void> {
+    return requestChanges(changes, (...request) => this.request(...request));
   }
 
   /** Changes settings of the whole office, as soon as this Pi answers. */
   async setOffice(settings: object): Promise<void> {
-    await until("it answers", () => this.get("/v1/node") !== undefined);
-    const changes = await officeChanges(settings, async (path) => this.get(path));
-    const { status, text } = this.send("POST", "/v1/changes", { changes });
-    if (status !== "204") throw new Error(`the settings were refused: ${text}`);
+    await this.request("PATCH", "/v1/settings", settings);
   }
 
-  /** Without `at`, the request is root's; on an enrolled Pi also an administrator's. */
+  /** Creates an API token, by default an admin token, as soon as this Pi answers. */
+  async createToken(wanted = ADMIN_TOKEN): Promise<TokenHolder> {
+    const { token } = await this.request<{ token: string }>("POST", "/v1/tokens", wanted);
+    return new TokenHolder(token);
+  }
+
+  /** Adds an administrator without signing them in, as soon as this Pi answers. */
+  async addAdministrator(account = OLIVIA): Promise<void> {
+    await this.request("POST", "/v1/administrators", account);
+  }
+
+  /** Sends a request as root, as soon as this Pi answers. Throws `HttpError` if it is refused. */
+  async request<T>(method: Method, path: string, body?: unknown): Promise<T> {
+    let reply = { status: "", text: "" };
+    await until(`pi-${this.number} answers`, () => {
+      reply = this.send(method, path, body);
+      return reply.status !== "";
+    });
+
+    const { status, text } = reply;
+    if (!status.startsWith("2")) throw new HttpError(Number(status), `${method} ${path}: ${text}`);
+    return text === "" ? (undefined as T) : JSON.parse(text);
+  }
+
+  /** Without `at`, the request is root's. */
   private curl(path: string, args: readonly string[], at?: string): string | undefined {
     try {
       const url = `http://${at ?? "127.0.0.1"}:8080${path}`;
-      const bearer = ["-H", `authorization: Bearer ${this.office.administrator.key.secret}`];
-      const socket = ["--unix-socket", ownerSocket(this.dataDir, 8080)];
-      const own = at ? [] : [...socket, ...(this.membership === "enrolled" ? bearer : [])];
+      const own = at ? [] : ["--unix-socket", rootSocket(this.dataDir, 8080)];
       const all = ["netns", "exec", this.name, "curl", "-s", ...CURL_LIMITS, ...own, ...args, url];
       return execFileSync("ip", all, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
     } catch {

@@ -4,9 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { callOperation } from "#api/call";
-import { sendChanges } from "#api/client/changes";
 import { findOperation } from "#api/http/router";
-import type { Change, Signer } from "#base/change";
+import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import { firstAddress } from "#base/ip";
 import { silentLog } from "#base/log";
@@ -17,32 +16,26 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { checkConfig } from "#config/check";
 import { completeConfig } from "#config/config";
 import { FEATURES } from "#daemon/features";
-import type { RequestSender } from "#feature/caller";
+import type { Caller, RequestSender } from "#feature/caller";
 import { meets } from "#feature/caller";
-import type {
-  BareNode,
-  Feature,
-  FeatureContext,
-  RecoveryKeyFile,
-  UpdaterFiles,
-} from "#feature/feature";
+import type { BareNode, Feature, FeatureContext, UpdaterFiles } from "#feature/feature";
 import { createFeatures } from "#feature/feature";
 import { Encoded, orRefuse, Refused } from "#feature/operation";
 import { OUTPUT_PLATFORMS, type OutputPlatform } from "#firmware-bridge/outputs/catalogue";
 import { accessFeature } from "#office/access/feature";
-import { askFeature } from "#office/ask/feature";
+import type { NewSessionDocument, NewTokenDocument } from "#office/access/schemas";
 import { type SwitchWish, switchChange } from "#office/control/changes";
 import { controlFeature } from "#office/control/feature";
 import { sampleTable } from "#office/devices/tables";
 import { type HostRecord, hostTable, subnetTable } from "#office/network/tables";
 import { sensorsFeature } from "#office/sensors/feature";
 import { namesOf } from "#trust/joining/seek-office";
-import type { SimHost } from "../simulator/host.ts";
-import { SIM_RECOVERY_KEY } from "../simulator/trust.ts";
+import { membersFeature } from "#trust/members/feature";
+import type { HostTraits, SimHost } from "../simulator/host.ts";
+import { SIM_OFFICE_ID } from "../simulator/trust.ts";
 import { World, type WorldOptions } from "../simulator/world.ts";
+import { OLIVIA, type TokenRequest } from "./administrator.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
-import { officeChanges } from "./office-changes.ts";
-import { simSigning } from "./office-site.ts";
 import { settle } from "./settle.ts";
 import { StandInBroker } from "./stand-ins/broker.ts";
 import { MemoryHeader } from "./stand-ins/gpio.ts";
@@ -52,20 +45,29 @@ import { StandInOutput } from "./stand-ins/output.ts";
 import { PlugNetwork } from "./stand-ins/plug-network.ts";
 import { type PlugModel, type PlugOptions, StandInPlug } from "./stand-ins/plugs.ts";
 import type { StandInAir } from "./stand-ins/radio.ts";
+import { fakeSecrets } from "./stand-ins/secrets.ts";
 import { MemoryFiles } from "./stand-ins/sysfs.ts";
 
-/** The features that need no keys, sockets or other programs: all those of `src/office`. */
+/** The features that need no sockets or other programs: those of `src/office`, and the members. */
 export const OFFICE_FEATURES = FEATURES.slice(
   0,
-  FEATURES.indexOf(askFeature) + 1,
+  FEATURES.indexOf(membersFeature) + 1,
 ) as readonly Feature[];
 
-/** The usual sender of `call`: root with an administrator's key, which the Pi signs with. */
-const ADMINISTRATOR = {
-  from: "socket",
-  key: SIM_RECOVERY_KEY.id,
-  signer: SIM_RECOVERY_KEY,
-} as const;
+/** The sender of a call. `{ ip }` is a visitor, and `{ from: "elsewhere" }` is a stranger. */
+export interface Sender extends Partial<RequestSender> {
+  /** More headers, by their names in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** A sender with an API token or a session. `id` is that of the token or of the administrator. */
+export interface Bearer {
+  readonly id: string;
+  readonly bearer: string;
+}
+
+/** The default sender. */
+export const ROOT: Sender = { from: "socket" };
 
 /** Pis by their clocks, because a driver gets nothing else that tells its Pi. */
 const PIS = new WeakMap<object, MemoryPi>();
@@ -123,8 +125,9 @@ export class MemoryPi {
   version = "0.1.0";
   updater: UpdaterFiles | undefined;
 
-  /** Replace its functions to give this Pi the recovery key. */
-  readonly recoveryKey: RecoveryKeyFile = { read: () => undefined, wipe: () => {} };
+  /** The code for `POST /v1/setup`. Set it to make this the first Pi of a new office. */
+  setupCode: string | undefined;
+  private starts = 0;
 
   constructor(
     readonly office: MemoryOffice,
@@ -162,8 +165,14 @@ export class MemoryPi {
       config,
       version: this.version,
       updater: this.updater,
-      meshId: replica.ports.signatures?.office ?? SIM_RECOVERY_KEY.id,
-      recoveryKey: this.recoveryKey,
+      meshId: process.trust?.mesh.id ?? SIM_OFFICE_ID,
+      secrets: fakeSecrets(`${host.name} ${office.pis.indexOf(this)} ${this.starts++}`),
+      setupCode: {
+        read: () => this.setupCode,
+        delete: () => {
+          this.setupCode = undefined;
+        },
+      },
       discovery: {
         state: () => [],
         answerFor: () => {},
@@ -179,12 +188,12 @@ export class MemoryPi {
         networks: this.machine,
         ...(office.air && { bluetooth: office.air.radioOf(host) }),
       },
-      hash: replica.ports.hash,
+      hash: office.hash ?? replica.ports.hash,
       addresses: () => [],
       urls: () => office.urlsOf(this),
       officeUrl: () => undefined,
       openBroker: (subscription) => office.openBroker(this)(subscription),
-      joinedAs: (id) => office.joinedAs(id),
+      joinedAs: (id) => (process.trust ? process.trust.mesh.credentialOf(id) : office.joinedAs(id)),
     } satisfies BareNode);
     this.context = context;
     this.services = [...before, ...after];
@@ -195,7 +204,7 @@ export class MemoryPi {
     if (context.features.has(sensorsFeature)) await this.use(sensorsFeature).sensors.settled();
   }
 
-  /** Adds devices to this Pi as an administrator, and waits until it has opened them. */
+  /** Adds devices to this Pi as root, and waits until it has opened them. */
   async addDevices(lists: DeviceLists): Promise<void> {
     const changes = devicesOf(this.host, lists);
     if (changes.length === 0) return;
@@ -268,55 +277,73 @@ export class MemoryPi {
     assert.ok(hostTable.set(context, { mac, subnet }, { ...host, seenWallMs: wallMs }).ok);
   }
 
-  /** Signs changes, by default as an administrator, and sends them here. Throws `Refused`. */
-  change(changes: readonly Change[], signer = SIM_RECOVERY_KEY): Promise<void> {
-    const post = (path: string, body: unknown) =>
-      this.call(`POST ${path}`, JSON.parse(JSON.stringify(body)));
-    return sendChanges(signer, SIM_RECOVERY_KEY.id, changes, {
-      ...simSigning(this.context.clock),
-      post,
-    });
+  /** Checks and stores changes as an operation would, by default as root. Throws `Refused`. */
+  async change(changes: readonly Change[], sender = ROOT): Promise<void> {
+    await this.callerOf(sender).change(changes);
   }
 
-  /** Switches an output by hand, by default as an administrator. Throws `Refused`. */
-  async switch(room: string, name: string, wish: SwitchWish, signer?: Signer): Promise<void> {
+  /** Switches an output by hand, by default as root. Throws `Refused`. */
+  async switch(room: string, name: string, wish: SwitchWish, sender = ROOT): Promise<void> {
     const { outputs } = this.use(controlFeature);
     const output = orRefuse(outputs.find(room, name));
-    await this.change(
-      [switchChange({ ...output, ticket: outputs.ticketOf(output) }, wish)],
-      signer,
-    );
+    const change = switchChange({ ...output, ticket: outputs.ticketOf(output) }, wish);
+    await this.change([change], sender);
   }
 
-  /** Changes the office's settings by a JSON Merge Patch, as an administrator. */
+  /** Changes the office's settings by a JSON Merge Patch, as root. */
   async setOffice(patch: object): Promise<void> {
-    await this.change(await officeChanges(patch, (path) => this.call(`GET ${path}`)));
+    await this.call("PATCH /v1/settings", JSON.parse(JSON.stringify(patch)));
+  }
+
+  /** Creates an API token, by default as root. The result is a sender for `call` and `change`. */
+  async createToken(wanted: TokenRequest, sender = ROOT): Promise<Bearer> {
+    const { id, token } = await this.call<NewTokenDocument>("POST /v1/tokens", wanted, sender);
+    return { id, bearer: token };
+  }
+
+  /** Adds an administrator as root, and signs them in. The result is a sender. */
+  async addAdministrator(name = OLIVIA.name, password = OLIVIA.password): Promise<Bearer> {
+    await this.call("POST /v1/administrators", { name, password });
+    return this.signIn(name, password);
+  }
+
+  /** Starts a session on this Pi. Throws `Refused`. */
+  async signIn(name = OLIVIA.name, password = OLIVIA.password): Promise<Bearer> {
+    const session = await this.call<NewSessionDocument>(
+      "POST /v1/sessions",
+      { name, password },
+      {},
+    );
+    return { id: session.administrator.id, bearer: session.token };
   }
 
   /**
-   * Calls an operation, such as "GET /v1/rooms", and returns its document. Throws `Refused`. The
-   * sender `{ ip }` is a visitor, and `{ from: "elsewhere" }` a stranger.
+   * Calls an operation, such as "GET /v1/rooms", by default as root, and returns its document.
+   * Throws `Refused` with the status that HTTP would have.
    */
-  async call<T = unknown>(
-    request: string,
-    body?: unknown,
-    sender: Partial<RequestSender> = ADMINISTRATOR,
-  ): Promise<T> {
+  async call<T = unknown>(request: string, body?: unknown, sender = ROOT): Promise<T> {
     const [method = "", target = ""] = request.split(" ");
     const { route, params, query } = findOperation(this.context.features, method, target);
-    const input = { params, query, body };
-    const visitor = { from: "office", ip: undefined, accepts: "", challenge: "" } as const;
-    const caller = this.use(accessFeature).callerOf({ ...visitor, ...sender });
-    if (!caller.ok) throw new Refused(401, caller.error);
-    if (!meets(caller.value, route.operation.needs)) throw new Refused(401, "not allowed");
-    const result = await callOperation(route, input, caller.value, this.context);
+    const caller = this.callerOf(sender);
+    if (!meets(caller, route.operation.needs)) {
+      throw new Refused(caller.bearer === undefined ? 401 : 403, "not allowed");
+    }
+
+    const input = { params, query, body, headers: sender.headers ?? {} };
+    const result = await callOperation(route, input, caller, this.context);
     if (result instanceof Encoded && result.type.startsWith("text/csv")) return result.body as T;
     return result instanceof Encoded ? JSON.parse(String(result.body)) : (result as T);
   }
+
+  private callerOf(sender: Sender): Caller {
+    const visitor = { from: "office", ip: undefined, accepts: "" } as const;
+    const caller = this.use(accessFeature).callerOf({ ...visitor, ...sender });
+    if (!caller.ok) throw new Refused(401, caller.error);
+    return caller.value;
+  }
 }
 
-interface OfficeOptions
-  extends Partial<Pick<WorldOptions, "seed" | "protocol" | "people" | "rules">> {
+interface OfficeOptions extends Partial<Pick<WorldOptions, "seed" | "protocol" | "rules">> {
   readonly features?: readonly Feature[];
 }
 
@@ -349,6 +376,10 @@ export class MemoryOffice {
   openBroker = (pi: MemoryPi) => this.broker.opener(pi);
   /** The addresses that a Pi announces for its API. Replace it if a browser would try them. */
   urlsOf = (pi: MemoryPi) => [`http://192.0.2.${this.pis.indexOf(pi) + 1}:8080`];
+  /** Replaces the simulator's fast hash in the features. Set it before the Pis are added. */
+  hash: BareNode["hash"] | undefined;
+  /** How the host of a new Pi differs from the others. */
+  traitsOf = (_name: string): HostTraits => ({});
   readonly features: readonly Feature[];
   readonly folder = mkdtempSync(join(tmpdir(), "watercooler-office-"));
   /** The services to stop when the test ends. */
@@ -361,7 +392,7 @@ export class MemoryOffice {
     return config && { rank, names: namesOf(config) };
   };
 
-  /** The simulator's tests check the protocol. Use "checked" for hostile Pis and random faults. */
+  /** The simulator's tests check the protocol. Use "checked" for random faults. */
   constructor(
     test: { after(cleanUp: () => Promise<void>): void },
     { features = OFFICE_FEATURES, ...world }: OfficeOptions = {},
@@ -379,7 +410,10 @@ export class MemoryOffice {
    * `outputs:`. With `original`, it has a copy of that Pi's card.
    */
   async add(name: string, room: string, more = "", original?: MemoryPi): Promise<MemoryPi> {
-    const host = this.world.add(name, original && { identity: original.host.identity });
+    const host = this.world.add(
+      name,
+      original ? { identity: original.host.identity } : this.traitsOf(name),
+    );
     if (original !== undefined) host.disk = original.host.disk.copy();
     // The simulator's own report would overwrite the name and room.
     host.reportsItself = false;

@@ -4,7 +4,7 @@ import { concatBytes, utf8 } from "#base/bytes/bytes";
 import { type Address, keyOfNodeId, type NodeId } from "#base/id";
 import type { LinkIdentity } from "#mesh/links/port";
 import { createFrameCodec, type FrameCodec } from "#mesh/protocol/overlay/codec";
-import type { Message, MessageType } from "#mesh/protocol/overlay/messages";
+import type { Message } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import {
   createEntryCodec,
@@ -53,7 +53,7 @@ export class MeshMember {
     const credential = options.credential ?? firstCredential(root, self.id, [], LATE_RANK);
     this.credential = credential;
     const meshKey = keyOfNodeId(mesh.id) ?? new Uint8Array();
-    this.domain = concatBytes([utf8("watercooler entry 1\0"), meshKey]);
+    this.domain = concatBytes([utf8("watercooler entry 2\0"), meshKey]);
     this.identity = {
       self: self.id,
       hello: () => encodeHello({ mesh, boot: "member", credential, addresses: [] }),
@@ -94,31 +94,6 @@ export class MeshMember {
     this.party.transport.send(peer, frame);
   }
 
-  /** The received messages of one type. */
-  received<Type extends MessageType>(type: Type): Extract<Message, { type: Type }>[] {
-    return this.party.events.flatMap((event) => {
-      const decoded = event.type === "frame" ? this.codec.decode(event.bytes) : undefined;
-      const message = decoded?.ok === true ? decoded.value : undefined;
-      return message?.type === type ? [message as Extract<Message, { type: Type }>] : [];
-    });
-  }
-
-  /** The newest entry of a node whose key has this prefix. */
-  async newest(peer: NodeId, prefix: string): Promise<Entry> {
-    const before = this.received("delta").length;
-    const found = () =>
-      this.received("delta")
-        .slice(before)
-        .flatMap(({ entries }) => entries)
-        .filter(({ origin, key }) => origin === peer && key.startsWith(prefix))
-        .sort((left, right) => right.dot.seq - left.dot.seq)[0];
-    this.send(peer, this.frame({ type: "vector", rows: [], exchange: "one-way" }));
-    await until(`an entry under ${prefix}`, () => found() !== undefined);
-    const entry = found();
-    assert.ok(entry);
-    return entry;
-  }
-
   /** Creates and signs an own entry. */
   entry(fields: Pick<Entry, "key" | "dot" | "stamp" | "value">): Entry {
     const { id: origin, sign } = this.papers.identity;
@@ -130,13 +105,5 @@ export class MeshMember {
   pingOf(frame: Uint8Array): number | undefined {
     const decoded = this.codec.decode(frame);
     return decoded.ok && decoded.value.type === "ping" ? decoded.value.nonce : undefined;
-  }
-
-  /** A forged next entry of another node: signed by this member. */
-  forge(entry: Entry, ahead: number): Entry {
-    const { origin, key, stamp, value } = entry;
-    const dot = { ...entry.dot, seq: entry.dot.seq + ahead };
-    const body = this.entries.encode({ origin, key, stamp, value, dot });
-    return { ...entry, dot, body, signature: this.papers.identity.sign(body) };
   }
 }

@@ -4,10 +4,10 @@ import { createSocket } from "node:dgram";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { Change } from "#base/change";
-import { fetchAsRoot, type KeyHolder } from "./administrator.ts";
+import { fetchAsRoot, OLIVIA, Root, type TokenHolder, type TokenRequest } from "./administrator.ts";
+import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 import { type Ended, PACKAGE_HINTS, PROGRAM, run } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
-import { officeChanges } from "./office-changes.ts";
 import { until } from "./until.ts";
 
 /** The time limit for an answer on a busy machine. */
@@ -20,9 +20,7 @@ export interface NodePlan {
   /** Its data folder. The configuration is next to it. */
   readonly data: string;
   /** The office that it is a member of. Without one, the node has to join or create one. */
-  readonly office?:
-    | { admit(data: string, names: readonly string[]): void; administrator?: KeyHolder }
-    | undefined;
+  readonly office?: { admit(data: string, names: readonly string[]): void } | undefined;
   readonly meshPort: number;
   /** The mesh ports of its peers. */
   readonly peerPorts: readonly number[];
@@ -67,14 +65,13 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/**
- * A real node process on loopback. Its requests and commands are root's, through the socket file.
- * In a `RealOffice` they also carry an administrator's secret, with which the Pi signs.
- */
+/** A real node process on loopback. Its requests and commands are root's, through the socket file. */
 export class NodeProcess {
+  /** If this is set, requests carry its token. A Pi that starts on a broken disk has no socket. */
+  tokenHolder: TokenHolder | undefined;
   log = "";
   protected child: ChildProcess | undefined;
-  /** The devices that an administrator adds as soon as it is ready, and those that she added. */
+  /** The devices that root adds as soon as it is ready, and those that were added. */
   private newDevices: DeviceLists | undefined;
   private addedDevices = "[[],[]]";
 
@@ -147,7 +144,13 @@ export class NodeProcess {
   /** Starts it and waits until its API answers. */
   async up(): Promise<void> {
     this.start();
+    await this.readyApi();
+  }
+
+  /** Waits until its API answers, and returns the URL. */
+  private async readyApi(): Promise<string> {
     await until(`${this.plan.name} answers`, async () => (await this.status("/v1/node")) === 200);
+    return this.api ?? "";
   }
 
   protected watch(child: ChildProcess): void {
@@ -175,12 +178,15 @@ export class NodeProcess {
   private async addDevices(): Promise<void> {
     const { newDevices: lists, loggedApi: api, plan } = this;
     if (lists === undefined) return;
-    const changes = await this.devices(lists);
-    const headers = { "content-type": "application/json" };
-    const body = JSON.stringify({ changes });
-    const reply = await this.askAt(api, "/v1/changes", { method: "POST", headers, body });
-    if (reply?.ok) this.addedDevices = JSON.stringify([lists.sensors, lists.outputs]);
-    else if (reply) console.log(`# ${plan.name} refused its devices: ${await reply.text()}`);
+
+    try {
+      const changes = await this.devices(lists);
+      await requestChanges(changes, (...request) => this.sendAt(api, ...request));
+      this.addedDevices = JSON.stringify([lists.sensors, lists.outputs]);
+    } catch (error) {
+      // A test may end the process while its devices are added.
+      if (Object(error).status !== 0) console.log(`# ${plan.name} refused its devices: ${error}`);
+    }
     this.newDevices = undefined;
   }
 
@@ -196,27 +202,42 @@ export class NodeProcess {
 
   /** Changes settings of the whole office, as soon as this node answers. */
   async setOffice(settings: object): Promise<void> {
-    await until(`${this.plan.name} answers`, async () => (await this.status("/v1/node")) === 200);
-    await this.change(await officeChanges(settings, (path) => this.get(path)));
+    await this.readyApi();
+    await this.send("PATCH", "/v1/settings", settings);
+  }
+
+  /** Creates an API token, by default an admin token, as soon as this node answers. */
+  async createToken(wanted?: TokenRequest): Promise<TokenHolder> {
+    return new Root(this.plan.data).createToken(await this.readyApi(), wanted);
+  }
+
+  /** Adds an administrator and signs them in, as soon as this node answers. */
+  async addAdministrator(account = OLIVIA): Promise<TokenHolder> {
+    return new Root(this.plan.data).addAdministrator(await this.readyApi(), account);
   }
 
   /** Runs a command against its API. */
   cli(...words: readonly string[]): Promise<Ended> {
-    const link =
-      this.secret === undefined || words.includes("--link") ? [] : [`--link=${this.secret}`];
-    return run([...words, "--node", this.api ?? "", "--data", this.plan.data, ...link]);
+    return run([...words, "--node", this.api ?? "", "--data", this.plan.data]);
   }
 
-  /** Stores changes as an administrator. Throws if they are refused. */
-  async change(changes: readonly Change[]): Promise<void> {
+  /** Sends the requests that make these changes. Throws `HttpError`. */
+  change(changes: readonly Change[]): Promise<void> {
+    return requestChanges(changes, (...request) => this.send(...request));
+  }
+
+  /** Sends a document, and returns the answer. Throws `HttpError`. */
+  send<T>(method: Method, path: string, body?: unknown): Promise<T> {
+    return this.sendAt(this.api, method, path, body);
+  }
+
+  private async sendAt<T>(api: string | undefined, method: Method, path: string, body?: unknown) {
     const headers = { "content-type": "application/json" };
-    const body = JSON.stringify({ changes });
-    const reply = await this.ask("/v1/changes", { method: "POST", headers, body });
-    if (!reply?.ok) throw new Error(`the changes were refused: ${await reply?.text()}`);
-  }
-
-  private get secret(): string | undefined {
-    return this.plan.office?.administrator?.key.secret;
+    const json = body !== undefined && { headers, body: JSON.stringify(body) };
+    const reply = await this.askAt(api, path, { method, ...json });
+    const text = (await reply?.text()) ?? "no answer";
+    if (!reply?.ok) throw new HttpError(reply?.status ?? 0, `${method} ${path}: ${text}`);
+    return (text === "" ? undefined : JSON.parse(text)) as T;
   }
 
   /** Requests a document of its API. Undefined if there is no answer. */
@@ -260,12 +281,11 @@ export class NodeProcess {
   }
 
   private async askAt(api: string | undefined, path: string, init: Init = {}) {
-    const { secret } = this;
     if (api === undefined) return undefined;
     try {
       return await fetchAsRoot(this.plan.data, `${api}${path}`, {
         ...init,
-        headers: { ...(secret && { authorization: `Bearer ${secret}` }), ...init.headers },
+        headers: { ...this.tokenHolder?.headers, ...init.headers },
         signal: AbortSignal.timeout(ANSWER_MS_MAX),
       });
     } catch {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { signChange } from "#api/client/changes";
 import { utf8 } from "#base/bytes/bytes";
-import type { Change, SignedChange } from "#base/change";
+import type { Change } from "#base/change";
 import { type NodeId, nodeIdOfKey } from "#base/id";
 import { SeededRandom } from "#base/random";
 import { ok } from "#base/result";
@@ -11,11 +10,11 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import { Replica } from "#mesh/protocol/replica/replica";
 import { EntryWriter } from "#mesh/protocol/replica/writer";
-import { encodeSigned } from "#mesh/tables/register-write";
+import type { Attribution } from "#mesh/tables/register-write";
 import type { WriteContext } from "#mesh/tables/table";
 import { sampleTable } from "#office/devices/tables";
 import { nodeTable } from "#office/nodes/tables";
-import { SIM_RECOVERY_KEY, simHash, simSign, simTrust } from "../simulator/trust.ts";
+import { simSign, simTrust } from "../simulator/trust.ts";
 
 const codec = createEntryCodec(new IdentityTable());
 
@@ -77,17 +76,22 @@ export class Site {
     };
   }
 
-  /** Signs a change and stores it here. */
-  change(change: Change, nowMs: number, signer = SIM_RECOVERY_KEY): SignedChange {
-    const signed = signAt(this.at(nowMs), change, signer);
-    const carried = tables.registerOf(change.key)?.carry(this.at(nowMs), signed);
-    assert.deepEqual(carried, ok(undefined));
-    return signed;
+  /** Stores a change here, without any check of permissions. */
+  change(change: Change, nowMs: number, author?: Attribution): void {
+    store(this.at(nowMs), change, author);
   }
 
-  /** The key and the value of the entry that would carry a signed change. */
+  /** The key and the value of the entry that would carry a change. It stores nothing. */
   entryOf(change: Change, nowMs = 0): [key: string, value: Uint8Array] {
-    return [change.key, encodeSigned(signAt(this.at(nowMs), change)) ?? assert.fail("no order")];
+    let encoded: Uint8Array | undefined;
+    const write = (_: string, value: Uint8Array | undefined) => {
+      encoded = value;
+      return ok(undefined);
+    };
+    const context = this.at(nowMs);
+
+    store({ ...context, mesh: { ...context.mesh, write } }, change);
+    return [change.key, encoded ?? assert.fail(`${change.key} was not written`)];
   }
 
   /** Merges all entries of another node. */
@@ -100,17 +104,9 @@ export class Site {
   }
 }
 
-/** The client's tools for signing in a simulated office. */
-export function simSigning(clock: WriteContext["clock"]) {
-  const randomBytes = (length: number) => new Uint8Array(length);
-  return { hash: simHash, randomBytes, wallMs: () => clock.wallMs() };
-}
-
-/** Signs a change that replaces all writes which a Pi knows. Stores nothing. */
-export function signAt(context: WriteContext, change: Change, signer = SIM_RECOVERY_KEY) {
-  const table = tables.registerOf(change.key) ?? assert.fail(`${change.key} is in no register`);
-  const placed = { ...change, ...table.nextOrder(context, change.key) };
-  return signChange(signer, SIM_RECOVERY_KEY.id, placed, simSigning(context.clock));
+function store(context: WriteContext, { key, value }: Change, author?: Attribution): void {
+  const table = tables.registerOf(key) ?? assert.fail(`${key} is in no register`);
+  assert.deepEqual(table.set(context, table.keyOf(key), value, author), ok(undefined));
 }
 
 const NOWHERE = { addresses: [], api: [] };

@@ -8,6 +8,7 @@
 //
 // `RealOffice.empty(context).add(...)` gives each Pi its own configuration. `lan.ts` puts the Pis of
 // an office into network namespaces. All of them become members through `admit`.
+import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,9 +16,9 @@ import type { TestContext } from "node:test";
 import type { Change } from "#base/change";
 import type { MeshDocument } from "#office/nodes/schemas";
 import type { Identity } from "#trust/keys/identity";
-import { makeRootKey } from "#trust/keys/root-key";
+import { newOfficeKey } from "#trust/keys/office-key";
 import { enrol } from "#trust/members/enrol";
-import { holderOf, type KeyHolder } from "./administrator.ts";
+import { OLIVIA, type TokenHolder, type TokenRequest } from "./administrator.ts";
 import { freePorts, type NodePlan, NodeProcess } from "./node-process.ts";
 import { until } from "./until.ts";
 
@@ -29,14 +30,10 @@ export class RealOffice {
   readonly folder = mkdtempSync(join(tmpdir(), "watercooler-office-"));
   readonly nodes: NodeProcess[] = [];
   private admitted = 0;
+  private sharedAdminToken: Promise<TokenHolder> | undefined;
 
-  /** The holder of the recovery key. */
-  readonly administrator: KeyHolder;
-
-  /** Call `remove` at the end, or use `empty` or `start`. */
-  constructor(readonly root: Identity = makeRootKey().root) {
-    this.administrator = holderOf(root);
-  }
+  /** Call `remove` at the end, or use `empty` or `start`. `root` is the key of the office. */
+  constructor(readonly root: Identity = newOfficeKey()) {}
 
   /** An office without Pis. It is removed when the test ends. */
   static empty(context: TestContext, root?: Identity): RealOffice {
@@ -62,9 +59,40 @@ export class RealOffice {
     enrol(data, this.root, names, this.admitted++);
   }
 
-  /** Signs changes as an administrator, and sends them to a Pi. Throws if it refuses. */
-  change(changes: readonly Change[], pi = this.nodes.find((one) => one.isRunning)): Promise<void> {
-    return this.administrator.change(pi?.api ?? "", changes);
+  /** Makes changes as root on a Pi, by default on the first that runs. Throws if it refuses. */
+  change(changes: readonly Change[], pi = this.runningPi()): Promise<void> {
+    return pi.change(changes);
+  }
+
+  /** An admin token that all running Pis accept. The first call creates it. */
+  adminToken(): Promise<TokenHolder> {
+    this.sharedAdminToken ??= this.createToken();
+    return this.sharedAdminToken;
+  }
+
+  /** Creates an API token, and waits until all running Pis accept it. */
+  async createToken(wanted?: TokenRequest): Promise<TokenHolder> {
+    return this.onceAccepted(await this.runningPi().createToken(wanted));
+  }
+
+  /** Adds an administrator, signs them in, and waits until all running Pis accept the session. */
+  async addAdministrator(account = OLIVIA): Promise<TokenHolder> {
+    return this.onceAccepted(await this.runningPi().addAdministrator(account));
+  }
+
+  private async onceAccepted(holder: TokenHolder): Promise<TokenHolder> {
+    for (const pi of this.nodes.filter(({ isRunning }) => isRunning)) {
+      await until(`${pi.plan.name} accepts the token`, async () => {
+        const reply = await pi.ask("/v1/access", { headers: holder.headers });
+        await reply?.text();
+        return reply?.ok === true;
+      });
+    }
+    return holder;
+  }
+
+  private runningPi(): NodeProcess {
+    return this.nodes.find(({ isRunning }) => isRunning) ?? assert.fail("no Pi is running");
   }
 
   /** Adds Pis without starting them. */

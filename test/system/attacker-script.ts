@@ -6,7 +6,6 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import WebSocket from "ws";
-import { newKey } from "#api/client/keys";
 import { builtFile } from "#base/built-file";
 import { addressOf } from "#base/id";
 import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
@@ -195,13 +194,11 @@ async function readAll(): Promise<void> {
   );
 }
 
-const OWN = { name: "Eve", key: newKey().id };
+const GUESS = { name: "Eve", password: "a guessed password" };
 /** For the writes that read their body before they refuse. */
 const BODIES: Readonly<Record<string, object>> = {
-  "/v1/owner": { ...OWN, proof: "A".repeat(43) },
-  "/v1/changes": {
-    changes: [{ key: "target/room-0/temperature", value: { value: 20, before: 21 } }],
-  },
+  "/v1/setup": { ...GUESS, code: "0".repeat(32) },
+  "/v1/sessions": GUESS,
   "/mcp": {
     jsonrpc: "2.0",
     id: 1,
@@ -215,8 +212,10 @@ async function writeAll(): Promise<void> {
   let tries = 0;
   for (const [path, methods] of Object.entries(paths)) {
     if (path.startsWith("/v1/demo")) continue;
-    for (const method of Object.keys(methods).filter((one) => /^(put|post|delete)$/.test(one))) {
-      for (const authorization of ["", "Bearer x", `Bearer ${"A".repeat(400)}`]) {
+    for (const method of Object.keys(methods).filter((one) =>
+      /^(put|post|patch|delete)$/.test(one),
+    )) {
+      for (const authorization of ["", `Bearer wct_${"0".repeat(16)}_${"0".repeat(40)}`]) {
         tries += 1;
         const reply = await fetch(`${api}${path === "/mcp" ? "/mcp?write=yes" : filled(path)}`, {
           method: method.toUpperCase(),
@@ -224,7 +223,9 @@ async function writeAll(): Promise<void> {
           body: JSON.stringify(BODIES[path] ?? { value: 30 }),
         });
         await reply.text();
-        if (![401, 403, 409].includes(reply.status)) done.push(`${method} ${path} ${reply.status}`);
+        // Everybody may ask to remove their own phone, but this Pi knows no phone of the attacker.
+        const refusals = path === "/v1/me" ? [401, 404] : [401, 403];
+        if (!refusals.includes(reply.status)) done.push(`${method} ${path} ${reply.status}`);
       }
     }
   }

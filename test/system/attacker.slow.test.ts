@@ -4,7 +4,6 @@ import { join } from "node:path";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { newKey } from "#api/client/keys";
 import type { HostDocument } from "#office/network/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { phoneChange } from "#office/people/changes";
@@ -53,23 +52,19 @@ test("an attacker on the LAN can't read names or change anything", {
   await capture.start();
   a.start();
   await a.setOffice({ access: { visitors: "none" } });
-  // The person is the owner, has a phone and a link, sets a target and switches the heater.
-  const key = `link/${newKey().id}`;
-  await a.change([
-    { key: "owner", value: { name: PERSON, key: OLIVIA.key.id } },
-    { key, value: { name: PERSON, role: "view", endsMs: null } },
-    phoneChange(MAC, PERSON),
-    ...a.devices({ outputs: [HEATER] }),
-  ]);
+  // The person is an administrator, has a phone and a token, sets a target and switches the heater.
+  await a.addAdministrator({ ...OLIVIA, name: PERSON });
+  const { token } = await a.createToken({ name: PERSON, role: "use" });
+  await a.change([phoneChange(MAC, PERSON), ...a.devices({ outputs: [HEATER] })]);
   await until("it has the heater", () => a.text("/v1/outputs").includes("heater"));
-  const asOwner = (...words: string[]) => {
-    const { status, stderr } = a.cli(...words, `--link=${OLIVIA.key.secret}`);
+  const withToken = (...words: string[]) => {
+    const { status, stderr } = a.cli(...words, `--token=${token}`);
     assert.equal(status, 0, stderr);
   };
-  asOwner("target", "room-0", "temperature", "21");
-  asOwner("outputs", "switch", "room-0", "heater", "on");
+  withToken("target", "room-0", "temperature", "21");
+  withToken("outputs", "switch", "room-0", "heater", "on");
   for (const path of ["/v1/rooms", "/v1/outputs", "/v1/outputs/room-0/heater/receipts"]) {
-    await until(`${path} names her`, () => a.text(path).includes(PERSON));
+    await until(`${path} names the person`, () => a.text(path).includes(PERSON));
   }
   // The capture contains all steps of the second node's join: discovery, TLS, hello and the whole
   // state.
@@ -79,6 +74,8 @@ test("an attacker on the LAN can't read names or change anything", {
 
   const state = () => ({
     people: a.get("/v1/people"),
+    auditLog: a.get("/v1/audit-log"),
+    sessions: a.get("/v1/sessions"),
     target: a.get<TargetDocument>("/v1/targets/room-0/temperature")?.value,
     nodes: (a.get<{ id: string }[]>("/v1/nodes") ?? []).map(({ id }) => id).sort(),
     // Times are left out, because they change by themselves.

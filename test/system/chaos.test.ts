@@ -5,7 +5,7 @@ import { Ledger } from "./chaos/ledger.ts";
 import { FAULT_KINDS, type Operation, planRound, versionSignals } from "./chaos/plan.ts";
 import { timesOf } from "./chaos/report.ts";
 import { slope } from "./chaos/slope.ts";
-import { isDurable, keyAt, type Said, takesBack } from "./chaos/torture-lines.ts";
+import { isDurable, keyAt, type Said, usesReserve } from "./chaos/torture-lines.ts";
 import { TortureRecord } from "./chaos/torture-record.ts";
 
 const anySeed = fc.integer({ min: 0, max: 2 ** 31 });
@@ -142,7 +142,7 @@ function firstRun(): TortureRecord {
 const all = [1, 2, 3, 4, 5].map((at) => said(at, `1.${at}`));
 
 test("a kill can lose ordinary writes, but no durable one and none before it", () => {
-  assert.ok(isDurable(5) && !isDurable(6) && !takesBack(6));
+  assert.ok(isDurable(5) && !isDurable(6) && !usesReserve(6));
   const fine = firstRun();
   fine.take([{ held: all, movedAside: null }, { trying: 6 }, { acknowledged: 6 }]);
   fine.take([{ held: all, movedAside: null }]);

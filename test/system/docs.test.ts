@@ -10,7 +10,7 @@ import { createProgram } from "#cli/program";
 import { checkConfig, findProblems } from "#config/check";
 import { officeFileSchema } from "#config/office-schema";
 import { fileSchema } from "#config/schema";
-import { EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { SettingsPi } from "../office/settings/settings-pi.ts";
 import { ROOT, WITH_TSX } from "../support/repository.ts";
@@ -113,9 +113,9 @@ const MENTIONED = /(?:["“`]|sudo |\b(?:run|with|execute|use):? )(watercooler [
 test("every command, option and page that a message or a shipped file names exists", () => {
   const problems = [...SHIPPED, "CHANGELOG.md", "watercooler.example.yaml"].flatMap((file) => {
     const text = textOf(file);
-    // Texts such as "watercooler change 1" begin what is signed or hashed.
+    // Texts such as "watercooler entry 2" begin what is signed or hashed.
     const commands = [...text.matchAll(MENTIONED)].map(([, typed = ""]) =>
-      typed.endsWith(" 1") ? undefined : misused(typed),
+      / \d$/.test(typed) ? undefined : misused(typed),
     );
     const pages = [...text.matchAll(/\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)].map(
       ([link, page = "", anchor]) =>

@@ -7,15 +7,12 @@ import { connect as tlsConnect } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
 import { addressOf } from "#base/id";
 import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
-import type { AlertDocument } from "#office/alerts/schemas";
-import { sampleTable } from "#office/devices/tables";
 import type { MeshDocument } from "#office/nodes/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
-import { makeRootKey } from "#trust/keys/root-key";
+import { newOfficeKey } from "#trust/keys/office-key";
 import { makeCredentials, makeP256Credentials, openAs } from "../mesh/links/link-certificates.ts";
 import { MeshMember } from "../support/mesh-member.ts";
 import type { NodeProcess } from "../support/node-process.ts";
-import { faultsOf } from "../support/problems.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
@@ -38,13 +35,11 @@ const NOISY_TYPES = [16, 33, 34];
 const GROWTH_MIB_MAX = 64;
 
 const REFUSED = "watercooler_connections_refused_total";
-const REJECTED = "watercooler_entries_rejected_total";
 const UNREADABLE = "watercooler_frames_rejected_total";
-const RECEIVED = "watercooler_frames_received_total";
 const LOST = "watercooler_links_lost_total";
 
-const { root } = makeRootKey();
-const otherRoot = makeRootKey().root;
+const root = newOfficeKey();
+const otherRoot = newOfficeKey();
 const cleanups: (() => unknown)[] = [];
 
 async function push(value: number, ...nodes: readonly NodeProcess[]): Promise<void> {
@@ -96,7 +91,6 @@ test("hostile input over real sockets does not harm a node", async (t) => {
   const address = addressOf(end.host, end.port);
   const good = { papers: makeCredentials() };
   const foreign = { papers: makeCredentials() };
-  let insider = new MeshMember(root);
   const weak = await makeP256Credentials();
   const idle = memoryOf(a);
   let value = 10;
@@ -118,9 +112,6 @@ test("hostile input over real sockets does not harm a node", async (t) => {
         const before = await states();
         const counted = await count(a, metric, label);
         await attack();
-        // A new member each time, because the old one is banned.
-        await insider.leave();
-        insider = new MeshMember(root);
         const moved = async () => (await count(a, metric, label)) > counted;
         await until(`${metric} ${label} moves`, moved, MOVE_MS_MAX);
         const after = await states();
@@ -153,7 +144,7 @@ test("hostile input over real sockets does not harm a node", async (t) => {
     const socket = keep(tlsConnect(all, () => socket.write(bytes)));
     socket.on("error", () => {}).resume();
   };
-  const card = { key: insider.papers.keyPem, cert: insider.papers.certificatePem };
+  const card = { key: foreign.papers.keyPem, cert: foreign.papers.certificatePem };
 
   await harmless("random bytes", REFUSED, "no-tls", () => raw(randomBytes(5_000)));
   await harmless("random bytes inside TLS", REFUSED, "not-websocket", () =>
@@ -164,10 +155,10 @@ test("hostile input over real sockets does not harm a node", async (t) => {
     inTls({ key: weak.keyPem, cert: weak.certificatePem }, randomBytes(10)),
   );
   await harmless("no hello", REFUSED, "no-hello", async () => {
-    keep(openAs(insider.papers, address));
+    keep(openAs(foreign.papers, address));
   });
   await harmless("a huge frame before the hello", REFUSED, "oversize", async () => {
-    const socket = keep(openAs(insider.papers, address));
+    const socket = keep(openAs(foreign.papers, address));
     socket.once("open", () => socket.send(Buffer.alloc(20_000_000)));
   });
   for (const [what, claims] of [
@@ -181,79 +172,21 @@ test("hostile input over real sockets does not harm a node", async (t) => {
     });
   }
 
-  cleanups.push(() => insider.leave());
-  const newest = async () => {
-    const peer = await insider.join(address);
-    return insider.newest(peer, sampleTable.entryKey("a-box"));
-  };
-  /**
-   * Sends frames over an open link. Opens a new one if the node has closed it because it did not
-   * need it.
-   */
-  const send = async (...frames: readonly Uint8Array[]) => {
-    const peer = await insider.join(address);
-    for (const frame of frames) insider.send(peer, frame);
-  };
-  let ahead = 1_000;
-  const forged = async () => {
-    ahead += 1;
-    return insider.forge(await newest(), ahead);
-  };
-
+  // A Pi with a bug could send the next two.
   await harmless("a member's huge frame", LOST, "oversize", async () => {
     const member = new MeshMember(root);
     const socket = keep(await member.bare(address));
     socket.send(Buffer.alloc(20_000_000));
-  });
-  await harmless("a forged entry, pushed", REJECTED, "forged", async () => {
-    const broadcasts = [{ entry: await forged(), round: 1 }];
-    await send(insider.frame({ type: "gossip", broadcasts }));
-  });
-  await harmless("a forged entry in a delta", REJECTED, "forged", async () => {
-    const entry = await forged();
-    const { origin, dot } = entry;
-    const from = { ...dot, seq: 0 };
-    const delta = { type: "delta", origin, from, to: dot, entries: [entry], rest: "none" } as const;
-    await send(insider.frame(delta));
-  });
-  await harmless("a member that goes on forging is cut off", REJECTED, "banned", async () => {
-    const entry = await forged();
-    const frame = insider.frame({ type: "gossip", broadcasts: [{ entry, round: 1 }] });
-    await send(...Array.from({ length: 8 }, () => frame));
-    const isCut = () => insider.party.count("down") > 0;
-    await until("the link is cut", isCut, MOVE_MS_MAX);
-  });
-  // A Pi that is asked for its problems publishes them, so this can't be a part of the attack.
-  const problems = await a.get<AlertDocument[]>("/v1/alerts");
-  assert.notDeepEqual(faultsOf(problems, "pi-blocked"), []);
-
-  const old = await newest();
-  await harmless("an old entry again, pushed", RECEIVED, "gossip", async () => {
-    assert.notDeepEqual((await newest()).dot, old.dot);
-    await send(insider.frame({ type: "gossip", broadcasts: [{ entry: old, round: 1 }] }));
-  });
-  await harmless("an old entry again, in a delta", RECEIVED, "delta", async () => {
-    const { origin, dot } = old;
-    const from = { ...dot, seq: dot.seq - 1 };
-    const delta = { type: "delta", origin, from, to: dot, entries: [old], rest: "none" } as const;
-    await send(insider.frame(delta));
-  });
-  await harmless("a frame with a wrong length", UNREADABLE, "malformed", async () => {
-    const frame = insider.frame({ type: "gossip", broadcasts: [{ entry: old, round: 1 }] });
-    // Version, type and the field's tag. The next byte is the start of the first entry's length.
-    frame.set([0xff, 0xff, 0xff, 0x7f], 3);
-    await send(frame);
-  });
-  await harmless("a frame that is too short", UNREADABLE, "malformed", async () => {
-    const frame = insider.frame({ type: "gossip", broadcasts: [{ entry: old, round: 1 }] });
-    await send(frame.slice(0, frame.length - 10));
   });
   await harmless("a thousand frames of noise", UNREADABLE, "malformed", async () => {
     const noise = Array.from({ length: 1_000 }, (_, at) => {
       const type = NOISY_TYPES[at % NOISY_TYPES.length] ?? 0;
       return Buffer.from([WIRE_VERSION, type, ...randomBytes(3 + (at % 300))]);
     });
-    await send(...noise);
+    const member = new MeshMember(root);
+    cleanups.push(() => member.leave());
+    const peer = await member.join(address);
+    for (const frame of noise) member.send(peer, frame);
   });
   await harmless(`${FLOOD} strangers at once`, REFUSED, "busy", async () => {
     const sockets = Array.from({ length: FLOOD }, () => keep(connect(end)));

@@ -1,9 +1,8 @@
-import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { JOIN_FILE } from "#trust/joining/enter-office";
-import { OLIVIA } from "../support/administrator.ts";
+import type { NewJoinCodeDocument } from "#trust/members/schemas";
 import { run } from "../support/cli-harness.ts";
 import { NodeProcess } from "../support/node-process.ts";
 import { until } from "../support/until.ts";
@@ -33,19 +32,8 @@ export function joiningNode(
 
 export const up = (node: NodeProcess) => node.up();
 
-/** Runs a command for a running node, with JSON output. */
-export const cli = (node: NodeProcess, ...words: readonly string[]) => node.cli(...words, "--json");
-
-/** Makes a join code on the command line. */
-export async function addPi(node: NodeProcess, ...words: readonly string[]) {
-  const ended = await cli(node, "pi", "add", ...words);
-  assert.equal(ended.code, 0, ended.stderr);
-  return JSON.parse(ended.stdout) as { readonly code: string; readonly key: string };
-}
-
-/** Runs a command as the owner Olivia. */
-export const asOwner = (node: NodeProcess, ...words: readonly string[]) =>
-  node.cli(...words, `--link=${OLIVIA.key.secret}`);
+export const newJoinCode = (node: NodeProcess, body: object = {}) =>
+  node.send<NewJoinCodeDocument>("POST", "/v1/join-codes", body);
 
 /** Puts a text where an installer puts the join code. Returns the path. */
 export function putOnCard({ plan: { data } }: NodeProcess, text: string): string {

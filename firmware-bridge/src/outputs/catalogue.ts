@@ -169,6 +169,9 @@ function esphomeEntity(kind: OutputKind, example: string) {
   return { isInNetwork: true as const, settings: { ...lanSettings, entity }, findable };
 }
 
+const PASSWORD_IN_URL =
+  "If a URL needs a password or key, write `{password}` in its place, and set the device's " +
+  "password. Unlike the URLs, the password is never shown or exported.";
 const SECONDS =
   "If the device can switch itself off after some time, write `{seconds}` there. It is then off " +
   "soon after the Pi has failed.";
@@ -244,7 +247,7 @@ export const OUTPUT_PLATFORMS = {
     isInNetwork: true,
     settings: {
       on_url: v.pipe(httpUrl("http://192.168.1.51/on?for={seconds}"), v.description(SECONDS)),
-      off_url: httpUrl("http://192.168.1.51/off"),
+      off_url: v.pipe(httpUrl("http://192.168.1.51/off"), v.description(PASSWORD_IN_URL)),
       expect: optional(text(1), "The answer must contain this text, or switching has failed."),
     },
     create: async (config) => {

@@ -2,10 +2,12 @@ import type { Switched } from "#base/readings/output";
 import type { Millis } from "#base/time/time";
 import { askDevice } from "./device-request.ts";
 import { hasSeconds, type OutputDriver, withSeconds } from "./driver.ts";
+import { withPassword } from "./url-password.ts";
 
 interface UrlOutputConfig {
   readonly on_url: string;
   readonly off_url: string;
+  readonly password?: string;
   /** A part of the answer to every request. */
   readonly expect?: string;
   readonly safe: Switched;
@@ -21,7 +23,8 @@ export class UrlOutput implements OutputDriver {
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
-    const url = withSeconds(state === "on" ? this.config.on_url : this.config.off_url, forMs);
+    const { on_url, off_url, password } = this.config;
+    const url = withPassword(withSeconds(state === "on" ? on_url : off_url, forMs), password);
     const { status, body } = await askDevice({ url });
     const { host } = new URL(url);
     if (status < 200 || status >= 300) {

@@ -1,5 +1,3 @@
-import type { Signer } from "#base/change";
-import type { NodeId } from "#base/id";
 import type { Result } from "#base/result";
 import type { Caller, RequestSender } from "#feature/caller";
 
@@ -12,7 +10,7 @@ interface PageHost {
 
 /** The facts about the office that decide who may do what. `node` provides them. */
 export interface AccessFacts {
-  /** The rights of a sender. The error says why its key does not count. */
+  /** The rights of a sender. The error says why its token is not accepted. */
   callerOf(sender: RequestSender): Result<Caller>;
   /** Whether an address is on a network of this Pi, and not behind a router. */
   isNear(ip: string): Promise<boolean>;
@@ -20,7 +18,5 @@ export interface AccessFacts {
   isInFurtherNetwork(ip: string): boolean;
   /** The office's `access.host_names`. */
   hostNames(): readonly string[];
-  verify(key: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean;
-  signerOf(seed: Uint8Array): Signer;
   pageHosts(): readonly PageHost[];
 }

@@ -1,28 +1,32 @@
-import type { IncomingMessage } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { canonicalAddress } from "#base/ip";
 import { oncePer } from "#base/once-per";
 import { audienceOf, type Caller, meets, type Need, type RequestSender } from "#feature/caller";
-import { Refused } from "#feature/operation";
+import { type Operation, Refused } from "#feature/operation";
 import type { ApiOptions } from "../options.ts";
-import { Bearers, bearerOf } from "./bearers.ts";
-import { isLoopback, mayBePlainProxy } from "./origin-check.ts";
+import { addressToCount, isLoopback, mayBePlainProxy } from "./origin-check.ts";
+import { callerAt } from "./shares.ts";
 
 /** Most proxies add one of these. nginx adds none by default. */
 const PROXY_HEADERS = /^(?:forwarded|via|x-forwarded-.*|x-real-ip|x-client-ip|cf-connecting-ip)$/;
 
-const SIGN_IN = "sign in as an administrator";
+/** Browsers can't add headers to a WebSocket, so its token is a subprotocol with this prefix. */
+const BEARER_PROTOCOL = "bearer.";
+
 export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, string>> = {
-  view: `to read this office, use a link with the role "view" or "use", or ${SIGN_IN}`,
-  use: `you may not change this here: use a link with the role "use", or ${SIGN_IN}`,
-  push: 'to send readings, use a link with the role "push", or the socket file on the Pi',
-  administrator: `only administrators may do this: ${SIGN_IN}`,
-  root: "only root on this Pi may do this: run the command there, with sudo",
+  view: 'To read this office, sign in or use an API token with the role "view" or "use".',
+  use: 'To make this change, sign in or use an API token with the role "use".',
+  push: 'To send readings, use an API token with the role "push", or use sudo on a Pi.',
+  admin: 'Only administrators may do this. Sign in, or use an API token with the role "admin".',
+  root: "Only root may do this. Run the command on the Pi itself, with sudo.",
 };
 
 const OTHER_NETWORK =
-  ". If you are in a network of the office, an administrator can add it to access.networks";
-const ON_PI = ". On the Pi, sudo is enough";
+  " If your network belongs to the office, an administrator can add it to access.networks.";
+const ON_PI = " On the Pi itself, sudo is enough.";
+const OTHER_SITE =
+  'Pages of other websites need a valid API token with the role "view", "use" or "push".';
 
 const rootSockets = new WeakSet<Socket>();
 
@@ -31,61 +35,49 @@ export function markAsRoot(socket: Socket): void {
   rootSockets.add(socket);
 }
 
-/** Finds out who sends a request, and whether she may. */
+/** Finds out who sends a request, and whether they may. It needs only the request's headers. */
 export class Authorizer {
-  private readonly bearers: Bearers;
   private readonly nearSockets = new WeakSet<Socket>();
 
-  constructor(private readonly options: ApiOptions) {
-    this.bearers = new Bearers(options);
-  }
+  constructor(private readonly options: ApiOptions) {}
 
-  /** The first check, by the headers. `confirm` must follow. Throws `Refused`. */
-  async admit(need: Need, incoming: IncomingMessage): Promise<Caller> {
-    const bearer = bearerOf(incoming.headers);
-    const named = bearer === undefined ? {} : this.bearers.keyOf(bearer);
-    if (named === undefined) throw new Refused(401, "this is not a link's secret: copy it again");
-    const found = this.options.facts.callerOf({ ...(await this.senderOf(incoming)), ...named });
+  /** Throws `Refused`: 401 without valid credentials, and 403 if their role is not enough. */
+  async admit({ needs }: Operation, incoming: IncomingMessage): Promise<Caller> {
+    const found = this.options.facts.callerOf(await this.senderOf(incoming));
     if (!found.ok) throw new Refused(401, found.error);
 
     const caller = found.value;
-    if (need === "nothing" || meets(caller, need) || bearer !== undefined) return caller;
+    if (needs === "nothing" || meets(caller, needs)) return caller;
+    if (caller.bearer !== undefined) throw new Refused(403, REFUSALS[needs]);
 
-    if (need === "view" && caller.from === "machine") throw new Refused(401, REFUSALS.view + ON_PI);
-    const isForVisitors = need === "view" || need === "use";
+    if (needs === "view" && caller.from === "machine")
+      throw new Refused(401, REFUSALS.view + ON_PI);
+    const isForVisitors = needs === "view" || needs === "use";
     const isRouted = caller.kind === "stranger" && !isPassedOn(incoming);
-    throw new Refused(401, REFUSALS[need] + (isForVisitors && isRouted ? OTHER_NETWORK : ""));
+    throw new Refused(401, REFUSALS[needs] + (isForVisitors && isRouted ? OTHER_NETWORK : ""));
   }
 
   /**
-   * Admits a page of another website by a link's secret. The network, the device and the cookies of
-   * its browser give it no rights. `confirm` must follow. Throws `Refused`.
+   * Admits a page of another website by an API token that is not an admin token. The network, the
+   * device and the cookies of its browser give it no rights. Throws `Refused` with 403.
    */
-  admitOtherSite({ headers, socket }: IncomingMessage): Caller {
+  admitOtherSite({ needs, method }: Operation, { headers, socket }: IncomingMessage): Caller {
     const found = this.options.facts.callerOf({
       from: "elsewhere",
       ip: remoteAddressOf(socket),
       accepts: headers.accept ?? "",
-      challenge: this.bearers.challenge(),
-      ...this.bearers.keyOf(bearerOf(headers) ?? ""),
+      bearer: bearerOf(headers),
     });
-    // All other keys get the same answer, so that a website can't try out passwords.
-    if (!found.ok || found.value.kind !== "link" || found.value.signer === undefined) {
-      throw new Refused(403, "pages of other websites need the secret of a valid link");
+    if (!found.ok || found.value.kind !== "token" || found.value.role === "admin") {
+      throw new Refused(403, OTHER_SITE);
     }
+
+    // These operations accept a password or a setup code, which a website must not get to try.
+    if (needs === "nothing" && method !== "GET") {
+      throw new Refused(403, "Pages of other websites may not do this. Open the dashboard.");
+    }
+    if (needs !== "nothing" && !meets(found.value, needs)) throw new Refused(403, REFUSALS[needs]);
     return found.value;
-  }
-
-  /** The second check, with the body: a key's signature, then its rights. Throws `Refused`. */
-  confirm(need: Need, caller: Caller, incoming: IncomingMessage, body: Uint8Array): void {
-    const { key, signer } = caller;
-    if (key !== undefined && signer === undefined) {
-      const { method = "", url: target = "", headers } = incoming;
-      const accepted = this.bearers.accept(key, bearerOf(headers) ?? "", { method, target, body });
-      if (!accepted.ok) throw new Refused(401, accepted.error);
-    }
-
-    if (need !== "nothing" && !meets(caller, need)) throw new Refused(403, REFUSALS[need]);
   }
 
   /** For long connections: whether the caller of a request would still get to read the same. */
@@ -97,12 +89,16 @@ export class Authorizer {
   private async senderOf(incoming: IncomingMessage): Promise<RequestSender> {
     const address = remoteAddressOf(incoming.socket);
     await this.noteIfNear(incoming.socket);
+
+    const from = this.placeOf(incoming);
     return {
-      from: this.placeOf(incoming),
+      from,
       ip: address === "" || isLoopback(address) ? undefined : address,
       accepts: incoming.headers.accept ?? "",
       cookie: incoming.headers.cookie,
-      challenge: this.bearers.challenge(),
+      // Colleagues share the first half of their IPv6 addresses. One must not block the others.
+      countedAs: from === "office" ? address : callerAt(addressToCount(incoming)),
+      bearer: bearerOf(incoming.headers),
     };
   }
 
@@ -127,6 +123,15 @@ export class Authorizer {
     const isInside = this.nearSockets.has(socket) || this.options.facts.isInFurtherNetwork(address);
     return isInside ? "office" : "elsewhere";
   }
+}
+
+/** The token in `Authorization: Bearer`, or in the subprotocol of a live socket. */
+function bearerOf(headers: IncomingHttpHeaders): string | undefined {
+  const { authorization } = headers;
+  if (authorization !== undefined) return /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? "";
+
+  const offered = (headers["sec-websocket-protocol"] ?? "").split(",").map((one) => one.trim());
+  return offered.find((one) => one.startsWith(BEARER_PROTOCOL))?.slice(BEARER_PROTOCOL.length);
 }
 
 function isPassedOn({ headers }: IncomingMessage): boolean {

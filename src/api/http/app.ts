@@ -12,7 +12,7 @@ import { callOperation } from "../call.ts";
 import { LIVE_SOCKET_OPTIONS, Live } from "../live/live.ts";
 import { apiOperations, LIVE_PATH, type RunningApi } from "../operations.ts";
 import type { ApiOptions } from "../options.ts";
-import { keepBodiesRaw } from "./body.ts";
+import { BODY_BYTES_MAX, keepBodiesRaw } from "./body.ts";
 import { checkHost, checkRate, checkTarget } from "./checks.ts";
 import { addCrossOriginRules, type OfficeNames } from "./cross-origin.ts";
 import { callerOf, operationRoute } from "./operation-route.ts";
@@ -21,7 +21,6 @@ import { addSecurityHeaders, servePage } from "./page.ts";
 import { refusalOf, sendProblem, UNKNOWN_PATH } from "./problems.ts";
 import { findOperation, ROUTER_OPTIONS, type Route, routesOf } from "./router.ts";
 
-const BODY_BYTES_MAX = 64 * 1024;
 const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"];
 
 /** The Fastify application with all operations, the live socket and the page. It opens no port. */

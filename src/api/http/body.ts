@@ -2,15 +2,17 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import { fromUtf8 } from "#base/bytes/bytes";
 import { Refused } from "#feature/operation";
 
+/** The size of the largest body, unless an operation allows more. */
+export const BODY_BYTES_MAX = 64 * 1024;
 export const SEND_JSON = "send JSON, with the header Content-Type: application/json";
 
-/** Leaves bodies as bytes, because a signature covers those, and is checked before parsing. */
+/** Leaves bodies as bytes, so that only operations with a body parse one, in `jsonOf`. */
 export function keepBodiesRaw(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
 }
 
-export function bytesOf({ body }: FastifyRequest): Uint8Array {
+function bytesOf({ body }: FastifyRequest): Uint8Array {
   return body instanceof Uint8Array ? body : new Uint8Array();
 }
 
@@ -28,6 +30,8 @@ export function jsonOf(request: FastifyRequest): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new Refused(400, `the body is not JSON: ${(error as Error).message}`);
+    // The parser's message can quote the body, which may contain a password.
+    const [place = ""] = / at position \d+/.exec((error as Error).message) ?? [];
+    throw new Refused(400, `the body is not JSON${place}: check its quotes, commas and brackets`);
   }
 }

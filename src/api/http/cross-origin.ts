@@ -1,5 +1,5 @@
 // A page that any Pi of the office has served may use the API of this one. So an open page goes on
-// when its own Pi dies. A page of any other site needs a link's secret.
+// when its own Pi dies. A page of any other site needs an API token.
 import type { IncomingMessage } from "node:http";
 import fastifyCors, { type FastifyCorsOptions } from "@fastify/cors";
 import type { FastifyInstance, FastifyRequest } from "fastify";
@@ -18,19 +18,19 @@ export interface OfficeNames {
 /** It allows no credentials, so a browser sends no cookie with a request that it may read. */
 const CORS: FastifyCorsOptions = {
   methods: ["GET", "POST", "PUT", "PATCH", "DELETE"],
-  exposedHeaders: ["Date", "Retry-After"],
+  exposedHeaders: ["Date", "Retry-After", "ETag", "Location"],
   maxAge: 600,
   // A preflight passes the checks of rate and Host too, and gets their errors.
   preflightContinue: true,
   strictPreflight: false,
 };
 
-/** Decides which page may read an answer (CORS), and sets `needsLink` on each request. */
+/** Decides which page may read an answer (CORS), and sets `isOtherSite` on each request. */
 export async function addCrossOriginRules(
   app: FastifyInstance,
   names: () => OfficeNames,
 ): Promise<void> {
-  app.decorateRequest("needsLink", false);
+  app.decorateRequest("isOtherSite", false);
   await app.register(fastifyCors, {
     delegator: async (request: FastifyRequest) => {
       const { raw, headers, method } = request;
@@ -39,18 +39,18 @@ export async function addCrossOriginRules(
 
       // A plain read is harmless, because the browser hides its answer from the other site. People
       // send one when they follow a hyperlink.
-      const hasKey = headers.authorization !== undefined;
-      const isPlainRead = (method === "GET" || method === "HEAD") && !request.ws && !hasKey;
-      request.setDecorator("needsLink", !isPlainRead);
+      const hasToken = headers.authorization !== undefined;
+      const isPlainRead = (method === "GET" || method === "HEAD") && !request.ws && !hasToken;
+      request.setDecorator("isOtherSite", !isPlainRead);
 
-      const isOpen = hasKey || announcesKey(request) || request.url === "/openapi.json";
+      const isOpen = hasToken || announcesToken(request) || request.url === "/openapi.json";
       return { ...CORS, origin: isOpen && "*" };
     },
   });
 }
 
-/** A preflight has no key yet. It only names the headers that the request will have. */
-function announcesKey({ method, headers }: FastifyRequest): boolean {
+/** A preflight has no token yet. It only names the headers that the request will have. */
+function announcesToken({ method, headers }: FastifyRequest): boolean {
   const announced = headers["access-control-request-headers"] ?? "";
   return method === "OPTIONS" && /\bauthorization\b/i.test(announced);
 }

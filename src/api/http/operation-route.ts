@@ -6,11 +6,9 @@ import type { FeatureContext } from "#feature/feature";
 import { Encoded, encodedJson } from "#feature/operation";
 import type { Authorizer } from "../auth/authorize.ts";
 import { callOperation } from "../call.ts";
-import { bytesOf, jsonOf } from "./body.ts";
+import { jsonOf } from "./body.ts";
 import { type PathParams, patternOf, queryOf, type Route } from "./router.ts";
 
-/** Changes are checked as a whole. This is enough for 1,000 rules with their signatures. */
-const CHANGES_BYTES_MAX = 512 * 1024;
 /** The fastest level suits a Pi, and gains most on JSON already. The threshold is in bytes. */
 const COMPRESSION = { encodings: ["gzip" as const], threshold: 4096, zlibOptions: { level: 1 } };
 
@@ -28,26 +26,22 @@ export function operationRoute(
   context: FeatureContext,
 ): RouteOptions {
   const { operation } = route;
-  const { method, path, needs } = operation;
+  const { method, path, needs, bodyBytesMax } = operation;
   return {
     method,
     url: patternOf(operation),
     config: { operationPath: path },
-    ...(path.startsWith("/v1/changes") && { bodyLimit: CHANGES_BYTES_MAX }),
+    ...(bodyBytesMax !== undefined && { bodyLimit: bodyBytesMax }),
     // The length of a compressed answer can betray a secret in it, even through HTTPS. The codes
     // of a reader's own phones stay below the threshold.
     compress: method === "GET" && needs === "view" && COMPRESSION,
 
     // This runs before the body is read, so that a stranger's takes no memory.
     onRequest: async (request) => {
-      const caller = request.getDecorator<boolean>("needsLink")
-        ? authorizer.admitOtherSite(request.raw)
-        : await authorizer.admit(needs, request.raw);
+      const caller = request.getDecorator<boolean>("isOtherSite")
+        ? authorizer.admitOtherSite(operation, request.raw)
+        : await authorizer.admit(operation, request.raw);
       request.setDecorator("caller", caller);
-    },
-
-    preValidation: async (request) => {
-      authorizer.confirm(needs, callerOf(request), request.raw, bytesOf(request));
     },
 
     handler: async (request, reply) => {

@@ -27,7 +27,8 @@ export function sendProblem(reply: FastifyReply, refused: Refused): void {
   for (const [name, value] of Object.entries(HEADERS_BY_STATUS[refused.status] ?? {})) {
     if (!reply.hasHeader(name)) reply.header(name, value);
   }
-  reply.code(refused.status).headers(PROBLEM_HEADERS).send(bodyOf(refused));
+  reply.headers({ ...PROBLEM_HEADERS, ...refused.headers });
+  reply.code(refused.status).send(bodyOf(refused));
 }
 
 /** Answers on a connection that has no valid request, and closes it. */

@@ -9,7 +9,6 @@ export interface Catalogues {
   deeds: typeof import("../../locales/en/deeds.json");
   findings: typeof import("../../locales/en/findings.json");
   kinds: typeof import("../../locales/en/kinds.json");
-  leaving: typeof import("../../locales/en/leaving.json");
   "output-reasons": typeof import("../../locales/en/output-reasons.json");
   "problem-titles": typeof import("../../locales/en/problem-titles.json");
   problems: typeof import("../../locales/en/problems.json");

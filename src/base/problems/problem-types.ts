@@ -29,7 +29,7 @@ export interface ProblemRules {
   readonly stopsPi?: true;
   /** The device that has it still measures, so its values and its charts go on. */
   readonly keepsValues?: true;
-  /** The office's settings can cause it, so this page of Setup shows it. */
+  /** The page of Setup on which an administrator can deal with it. */
   readonly setupPage?: SetupPage;
 }
 
@@ -57,6 +57,12 @@ const BROKEN_PI = { ...OUTAGE, subject: "pi", audience: "users", stopsPi: true }
 const PI_CHORE = { ...CHORE, subject: "pi" } as const;
 const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
 const choreIn = (setupPage: SetupPage) => ({ ...OFFICE_CHORE, setupPage });
+const ACCESS_NEWS = { ...choreIn("access"), severity: "notice" } as const;
+const TOKEN_EXPIRY = {
+  ...choreIn("access"),
+  key: "token",
+  example: { token: "Wall screen", day: "2027-01-04" },
+} as const;
 const BROKEN_DEVICE = { ...OUTAGE, subject: "device" } as const;
 const UNREACHED_DEVICE = { ...BROKEN_DEVICE, ...UNREACHED } as const;
 /** It answers, but does not do its job. */
@@ -140,9 +146,8 @@ export const PROBLEM_TYPES = {
   "too-many-finds": { ...PI_CHORE, example: { most: 64 } },
   "too-many-announced-devices": PI_CHORE,
   "answer-too-long": { ...PI_CHORE, announceAfterMs: "never", example: { address: "192.0.2.7" } },
-  // It names no link, because everybody can read the list.
-  "link-share-full": PI_CHORE,
-  "visitor-share-full": PI_CHORE,
+  "token-quota-full": PI_CHORE,
+  "visitor-quota-full": PI_CHORE,
   "too-many-outputs": { ...PI_CHORE, example: { count: 100, kept: 2 } },
   "too-many-rules": { ...PI_CHORE, example: { device: "Fan", most: 8 } },
   "too-many-rooms": { ...PI_CHORE, example: { room: "lab" } },
@@ -158,7 +163,6 @@ export const PROBLEM_TYPES = {
   "identity-shared": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
   "pi-flooding": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
   "pi-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
-  "change-forged": { ...OFFICE_CHORE, severity: "failure", key: "pi", example: { pi: "hall-pi" } },
   // The other machine can ask for passwords.
   "office-name-taken": {
     ...OUTAGE,
@@ -173,11 +177,11 @@ export const PROBLEM_TYPES = {
     announceAfterMs: "never",
     example: { address: "192.0.2.7:7946" },
   },
-  // It names no Pi, because everybody can read the list and would learn which card to steal.
-  "recovery-key-unsaved": { ...OFFICE_CHORE, announceAfterMs: "never" },
-  "administrators-change-lost": OFFICE_CHORE,
-  "changes-lost": { ...PI_CHORE, example: { count: 2 } },
-  "too-many-pis": { ...PI_CHORE, example: { count: 284 } },
+  "administrator-added": { ...ACCESS_NEWS, key: "who", example: { who: "Bea", by: "Nora" } },
+  "password-reset": { ...ACCESS_NEWS, key: "who", example: { who: "Bea", by: "Nora" } },
+  "admin-token-created": { ...ACCESS_NEWS, key: "token", example: { token: "CI", by: "Nora" } },
+  "token-expiring": TOKEN_EXPIRY,
+  "token-expired": TOKEN_EXPIRY,
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 
   "settings-refused": { ...choreIn("hours"), example: { keys: "week.monday" } },

@@ -34,6 +34,18 @@ export function withValue(
   return isGone ? others : { ...values, [key]: next };
 }
 
+/** Applies a JSON Merge Patch (RFC 7396, section 2). In a patch, null removes a field. */
+export function mergePatch(target: unknown, patch: unknown): unknown {
+  if (!isMapping(patch)) return patch;
+
+  const fields = new Map(Object.entries(mappingOf(target)));
+  for (const [key, value] of Object.entries(patch)) {
+    if (value === null) fields.delete(key);
+    else fields.set(key, mergePatch(fields.get(key), value));
+  }
+  return Object.fromEntries(fields);
+}
+
 /**
  * The JSON Merge Patch (RFC 7396) that turns settings into others. Undefined if they are equal.
  * It names each key that goes from a section, so that it leaves alone what others have added since.

@@ -2,11 +2,12 @@ import { messageOf, withDeadline } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import type { Config } from "#config/config";
-import type { Finding, LocalNodeState } from "#doctor/finding";
+import { type Finding, failure, type LocalNodeState } from "#doctor/finding";
 import { checkBluetooth, checkCertificate, machineChecks, type NamedCheck } from "#doctor/machine";
 import { runProgram } from "#doctor/run-program";
 import { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
 import { createHardware } from "#firmware-bridge/buses/hardware";
+import { checkDataFormat } from "#trust/members/membership-file";
 import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";
 
@@ -36,6 +37,7 @@ export async function examine(
   const checks: readonly NamedCheck[] = [
     ["service", () => checkService(runProgram)],
     ...machineChecks(config, { node, wallMs: Date.now(), options }, files),
+    ["disk", async () => checkFormat(config.dataDir)],
     ...(config.isAdHoc ? [] : portChecks),
     ["https", async () => checkCertificate(config)],
     ["bluetooth", async () => (radio ? checkBluetooth(radio, runProgram) : [])],
@@ -52,4 +54,9 @@ export async function examine(
     }
   }
   return findings;
+}
+
+function checkFormat(dataDir: string): readonly Finding[] {
+  const format = checkDataFormat(dataDir);
+  return format.ok ? [] : [failure("disk", "the data folder has an older format", format.error)];
 }

@@ -26,12 +26,18 @@ export const MANIFEST_FILE = "watercooler-backup.json";
 /** The last file: checksums of all others, in the format of `sha256sum`. */
 const SUMS_FILE = "SHA256SUMS";
 export const CONFIG_FILE = "watercooler.yaml";
-export const FORMAT = 1;
+export const FORMAT = 2;
 const TEXT_FILES = [MANIFEST_FILE, SUMS_FILE, CONFIG_FILE];
 /** The limit for files that are read into memory. A configuration has at most 64 KiB. */
 const TEXT_BYTES_MAX = 1024 * 1024;
 const CHUNK_BYTES = 1024 * 1024;
 export const OWNER_ONLY = 0o600;
+
+const OLDER_BACKUP =
+  "This backup is from Watercooler 0.4.0 or earlier, which this version can't read. Nothing was " +
+  "changed. To get your settings back, restore it with version 0.4.0 and run " +
+  '"watercooler settings export > office.yaml". Then run ' +
+  '"watercooler settings import office.yaml" with this version.';
 
 const schema = v.object({
   format: v.number(),
@@ -141,6 +147,7 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
     return manifest;
   } catch (error) {
     const { message, syscall } = error as NodeJS.ErrnoException;
+    if (message === OLDER_BACKUP) return err(message);
     if (syscall !== undefined) return err(`can't restore ${path}: ${message}`);
     return err(`${path}: ${message}: nothing was restored; try another backup`);
   }
@@ -185,6 +192,8 @@ function parseBackupManifest(text: string): Result<BackupManifest> {
   if (typeof format === "number" && format > FORMAT) {
     return err("it was made by a newer watercooler: upgrade this one first");
   }
+  if (typeof format === "number" && format < FORMAT) return err(OLDER_BACKUP);
+
   const parsed = v.safeParse(schema, document);
   return parsed.success ? ok(parsed.output) : err(`its ${MANIFEST_FILE} is damaged`);
 }

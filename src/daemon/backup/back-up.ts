@@ -18,6 +18,7 @@ import { unusable } from "#mesh/store/check";
 import { STORE_FILE } from "#mesh/store/header";
 import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, KEY_FILE } from "#trust/keys/identity";
+import { checkDataFormat } from "#trust/members/membership-file";
 import {
   CONFIG_FILE,
   FORMAT,
@@ -83,6 +84,8 @@ async function packNode(
   const { dataDir, path, name, version } = job;
   const id = nodeIdIn(dataDir);
   if (!id.ok) return id;
+  const format = checkDataFormat(dataDir);
+  if (!format.ok) return format;
   const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok && !lock.error.isHeld) return err(lock.error.message);
   const copiesId = randomBytes(8).toString("hex");

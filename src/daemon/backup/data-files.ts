@@ -1,9 +1,12 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { ROOT_KEY_FILE } from "#trust/keys/root-key-file";
+import { SETUP_CODE_FILE } from "#trust/keys/setup-code-file";
 
 export const HISTORY_FILE = "history.db";
 
-/** The files in a backup. The recovery key belongs on paper. Names with a folder never match. */
+/**
+ * The files in a backup. Names with a folder never match. The setup code is left out, because a
+ * restore must not make a used code work again.
+ */
 const BACKED_UP = /^(?:identity\.(?:pem|crt)|membership\.json|(?:state|history)\.db(?:-wal)?)$/;
 
 /** The start of the name of a folder with copies for one backup. */
@@ -16,7 +19,7 @@ export function isBackedUp(name: string): boolean {
 /** The files of the node in this folder. A restore must replace all of them. */
 export function dataFilesIn(dataDir: string): readonly string[] {
   return namesIn(dataDir).filter(
-    (name) => isBackedUp(name) || name === ROOT_KEY_FILE || /\.db-shm$/.test(name),
+    (name) => isBackedUp(name) || name === SETUP_CODE_FILE || /\.db-shm$/.test(name),
   );
 }
 
@@ -27,8 +30,8 @@ export function namesIn(folder: string): readonly string[] {
 
 /**
  * With sudo, does the work as the owner of the data folder, who runs the node. New files then
- * belong to that user, and a link that a hacked node has put there can't lead to root's files. The
- * user changes for the whole process, so this is only for commands.
+ * belong to that user, and a symbolic link that the service has put there can't lead to root's
+ * files. The user changes for the whole process, so this is only for commands.
  */
 export async function asOwner<T>(dataDir: string, work: () => T | Promise<T>): Promise<T> {
   if (process.geteuid?.() !== 0 || !existsSync(dataDir)) return work();

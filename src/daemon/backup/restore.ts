@@ -6,7 +6,7 @@ import { STORE_FILE } from "#mesh/store/header";
 import { acquireLock } from "#mesh/store/lock";
 import { identityFromPem, syncToDisk } from "#trust/keys/identity";
 import { makeFolder } from "#trust/keys/make-folder";
-import { readMembership } from "#trust/members/membership-file";
+import { checkDataFormat, readMembership } from "#trust/members/membership-file";
 import { type Archive, openArchive, readArchive } from "./archive.ts";
 import { asOwner, dataFilesIn, namesIn } from "./data-files.ts";
 import {
@@ -51,6 +51,8 @@ export async function restore(
 function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Result<RestoreDocument> {
   const archive = readArchive(backup);
   if (!archive.ok) return archive;
+  const format = checkDataFormat(dataDir);
+  if (!format.ok) return format;
   const made = makeFolder(dataDir);
   if (!made.ok) return made;
   const lock = acquireLock(join(dataDir, STORE_FILE));

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { get as getPlain, type IncomingMessage, type RequestOptions } from "node:http";
 import { get as getSecure } from "node:https";
 import { text } from "node:stream/consumers";
-import { ownerSocket } from "#api/http/owner-socket";
+import { rootSocket } from "#api/http/root-socket";
 import { SECOND_MS } from "#base/time/time";
 import type { LocalEndpoint } from "./self-check.ts";
 
@@ -33,7 +33,7 @@ export async function checkPage(endpoints: readonly LocalEndpoint[], dataDir: st
   if (first === undefined) return;
 
   // The socket file needs no sign-in, so the operation also runs in a closed office.
-  await bodyOf({ scheme: "http", socketPath: ownerSocket(dataDir, first.port) }, UPDATES_PATH);
+  await bodyOf({ scheme: "http", socketPath: rootSocket(dataDir, first.port) }, UPDATES_PATH);
 }
 
 async function bodyOf({ scheme, ...at }: Listener, path: string, statuses = [200]) {

@@ -1,18 +1,16 @@
 import type { RenderableProps } from "preact";
-import { contactWarning } from "#api/client/out-of-contact";
 import type { Catalogues } from "#base/language/catalogues";
 import { useScrollTo } from "../browser/route.ts";
+import { credential, forgetCredential } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { forgetLink } from "../connection/own-key.ts";
 import { useUser } from "../connection/user.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { SmallButton } from "../parts/controls.tsx";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import { Administrators } from "./administrators.tsx";
+import { AuditLog } from "./audit-log.tsx";
 import { JoinCodes } from "./join-codes.tsx";
-import { Links } from "./links.tsx";
-import { Log } from "./log.tsx";
-import { RecoveryKey } from "./recovery-key.tsx";
+import { Tokens } from "./tokens.tsx";
 
 interface Props {
   readonly office: LiveOffice;
@@ -20,39 +18,37 @@ interface Props {
   readonly part: string;
 }
 
-/** The page for rights in the office, with the log. Its children are the settings for visitors. */
+/** The page for access to the office. Its children are the settings for visitors. */
 export function AccessPage({ office, part, children }: RenderableProps<Props>) {
   const t = useTexts("access");
   const user = useUser();
-  const warning = contactWarning(office.nodes.values(), useLocale().settings.language);
   useScrollTo(part);
   if (user === undefined) return null;
-  const { kind, name, role } = user.you;
+
+  const { kind, name, id } = user.you;
   return (
     <div class="access">
-      {kind === "link" && (
+      {kind === "token" && (
         <p>
-          {t("usesLink", { name: name ?? "" })}{" "}
-          <SmallButton onClick={forgetLink}>{t("forgetLink")}</SmallButton>
+          {t("usesToken", { name: name ?? "" })}{" "}
+          <SmallButton onClick={() => credential.value && forgetCredential(credential.value)}>
+            {t("forgetToken")}
+          </SmallButton>
         </p>
       )}
-      <Section id="administrators">
-        <Administrators key={role} user={user} warning={warning} />
-      </Section>
       <Allowed to="administer">
-        <Section id="links">
-          <Links office={office} warning={warning} />
+        <Section id="administrators">
+          <Administrators ownId={id} />
+        </Section>
+        <Section id="tokens">
+          <Tokens office={office} />
         </Section>
         <Section id="join-codes">
           <JoinCodes />
         </Section>
-        {warning && <p class="note poor">{warning}</p>}
         {children}
-        <Section id="recovery-key">
-          <RecoveryKey user={user} />
-        </Section>
-        <Section id="log">
-          <Log office={office} />
+        <Section id="audit-log">
+          <AuditLog office={office} />
         </Section>
       </Allowed>
     </div>

@@ -1,15 +1,10 @@
 import { useShared } from "../browser/shared.ts";
-import {
-  askToSignIn,
-  forgetLink,
-  refusedKey,
-  signInRequest,
-  signOut,
-} from "../connection/own-key.ts";
+import { askToSignIn, forgetCredential, refused, signInRequest } from "../connection/credential.ts";
+import { hasUnsuitableLink } from "../connection/credential-checks.ts";
+import { signOut } from "../connection/session.ts";
 import { useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { lazy } from "../parts/lazy.tsx";
-import { authorName } from "../texts/author-name.ts";
 import { useTexts } from "../texts/locale.ts";
 
 const SignInDialog = lazy(async () => (await import("./sign-in.tsx")).SignInDialog);
@@ -24,7 +19,7 @@ export function Account() {
       {isIn && (
         <span>
           <span class="muted">{t("signedIn")} </span>
-          <b>{authorName(you.name ?? "", t)}</b>
+          <b>{you.name}</b>
         </span>
       )}
       <SmallButton onClick={isIn ? signOut : askToSignIn}>
@@ -34,23 +29,30 @@ export function Account() {
   );
 }
 
-/** Lies over the page: the dialog that signs in, and the news that a key no longer counts. */
+/** Lies over the page: the sign-in dialog, and the notice that a token was not accepted. */
 export function AccessOverlays() {
-  const t = useTexts("common");
   const request = useShared(signInRequest);
-  const refused = useShared(refusedKey);
-  const close = () => {
-    if (refused === "link") forgetLink();
-    refusedKey.set(undefined);
-  };
   return (
     <>
       {request !== undefined && <SignInDialog setupCode={request.setupCode} />}
-      {refused !== undefined && (
-        <p class="panel refused" role="alert">
-          {t(`refusedKey.${refused}`)} <SmallButton onClick={close}>{t("close")}</SmallButton>
-        </p>
-      )}
+      <RefusalNotice />
     </>
+  );
+}
+
+function RefusalNotice() {
+  const t = useTexts("common");
+  const [first] = useShared(refused);
+  const reason = useShared(hasUnsuitableLink) ? "unsuitable" : first?.kind;
+  if (reason === undefined) return null;
+
+  const close = () => {
+    if (reason === "unsuitable") hasUnsuitableLink.set(false);
+    else if (first !== undefined) forgetCredential(first);
+  };
+  return (
+    <p class="panel refused" role="alert">
+      {t(`refused.${reason}`)} <SmallButton onClick={close}>{t("close")}</SmallButton>
+    </p>
   );
 }

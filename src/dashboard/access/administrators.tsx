@@ -1,104 +1,151 @@
+import type { FunctionComponent, RenderableProps } from "preact";
 import { useState } from "preact/hooks";
-import { replaceKey } from "#api/client/leaving";
-import { keyOfPassword } from "#api/client/passwords";
-import { signInRequest } from "../connection/own-key.ts";
-import { administer, failure } from "../connection/requests.ts";
-import type { User } from "../connection/user.ts";
-import { type Fields, Form } from "../forms/forms.tsx";
+import type { AdministratorDocument } from "#office/access/schemas";
+import { send, type WriteResult } from "../connection/requests.ts";
+import { changeOwnPassword } from "../connection/session.ts";
+import { type Fields, Form, useDocument } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { isGuessable, NameField, NewPassword } from "./password-fields.tsx";
+import { Dialog } from "./dialog.tsx";
+import { CurrentPassword, explained, NameField, NewPassword } from "./password-fields.tsx";
 import { RemoveAdministrator } from "./remove-administrator.tsx";
+import { RowText, useRows } from "./rows.tsx";
 
-type Person = User["administrators"][number];
+const PATH = "/v1/administrators";
 
-/** The open form. "password" without a person adds an administrator. */
-type Task =
-  { readonly to: "remove"; person: Person } | { readonly to: "password"; person?: Person };
-
-interface Props {
-  readonly user: User;
-  /** Names the Pis that are out of contact. Empty if there are none. */
-  readonly warning: string;
-}
-
-/** The list of administrators. The owner can change it. */
-export function Administrators({ user: { owner, administrators, you }, warning }: Props) {
+/** The list of administrators, with the dialogs that change it. `ownId` is the user's id. */
+export function Administrators({ ownId }: { readonly ownId: string | null }) {
+  const tCommon = useTexts("common");
   const t = useTexts("access");
-  const [task, setTask] = useState<Task>();
+  const rows = useRows();
+  const administrators = useDocument<AdministratorDocument[]>(PATH) ?? [];
+  const [task, setTask] = useState<Task | "add">();
   const [message, setMessage] = useState("");
+
   const close = (text = "") => {
     setTask(undefined);
     setMessage(text);
   };
-  const opener = (text: string, next: Task) =>
-    you.is_owner && <SmallButton onClick={() => setTask(next)}>{text}</SmallButton>;
+  const opener = (text: string, Open: Task["Open"], person: AdministratorDocument) => (
+    <SmallButton onClick={() => setTask({ Open, person })}>{text}</SmallButton>
+  );
+
   return (
     <>
       <ul class="rows">
-        {owner !== null && (
-          <li>
-            <b>{owner.name}</b> <span class="tag">{t("owner")}</span>
-            {you.is_owner && (
-              <SmallButton onClick={() => signInRequest.set({ for: "password" })}>
-                {t("changePassword")}
-              </SmallButton>
-            )}
-          </li>
-        )}
         {administrators.map((person) => (
-          <li key={person.key}>
-            <b>{person.name}</b>
-            {opener(t("newPassword"), { to: "password", person })}
-            {opener(t("remove"), { to: "remove", person })}
+          <li key={person.id}>
+            <RowText row={rows.administrator(person)} />
+            <span class="actions">
+              {opener(tCommon("rename"), RenameAdministrator, person)}
+              {person.id === ownId
+                ? opener(t("changePassword"), ChangeOwnPassword, person)
+                : opener(t("setPassword"), SetPassword, person)}
+              {administrators.length > 1 && opener(t("remove"), RemoveAdministrator, person)}
+            </span>
           </li>
         ))}
       </ul>
-      {you.kind === "administrator" && !you.is_owner && <p>{t("askOwner")}</p>}
-      {task === undefined && <p role="status">{message}</p>}
-      {task === undefined && opener(t("addAdministrator"), { to: "password" })}
-      {task?.person && warning && <p class="note poor">{warning}</p>}
-      {task?.to === "password" && (
-        <PasswordForm key={task.person?.key} person={task.person} close={close} />
-      )}
-      {task?.to === "remove" && (
-        <RemoveAdministrator key={task.person.key} person={task.person} close={close} />
-      )}
+      <p role="status">{message}</p>
+      <SmallButton onClick={() => setTask("add")}>{t("addAdministrator")}</SmallButton>
+      {task === "add" && <AddAdministrator close={close} />}
+      {typeof task === "object" && <task.Open person={task.person} close={close} />}
     </>
   );
 }
 
-interface FormProps<P> {
-  readonly person: P;
+interface TaskProps {
+  readonly person: AdministratorDocument;
+  /** Closes the dialog, and shows the message below the list. */
   close(message?: string): void;
 }
 
-function PasswordForm({ person, close }: FormProps<Person | undefined>) {
-  const t = useTexts("access");
-  const submit = async (fields: Fields, onProgress: (done: number) => void) => {
-    if (await isGuessable(fields)) return failure(t("weakPassword"));
+/** The open dialog, and the administrator that it is about. */
+interface Task {
+  readonly Open: FunctionComponent<TaskProps>;
+  readonly person: AdministratorDocument;
+}
 
-    const { username = "", password = "" } = fields;
-    return administer(async (session, client) => {
-      const name = username.trim();
-      const key = await keyOfPassword({ office: session.office, name, password }, onProgress);
-      if (person === undefined) await client.addAdministrator(session, { name, key: key.id });
-      else await replaceKey(session, person.key, key);
-      close(t("canSignIn", { name }));
-    });
+function AddAdministrator({ close }: Pick<TaskProps, "close">) {
+  const t = useTexts("access");
+  const submit = async ({ username = "", newPassword: password }: Fields) => {
+    const name = username.trim();
+    const result = await send("POST", PATH, { name, password });
+    if (result.ok) close(t("canSignIn", { name }));
+    return explained(result, { 409: t("nameTaken") });
   };
+
   return (
-    <Form button={useLocale().t("save")} submit={submit} cancel={() => close()}>
-      <h3>
-        {person === undefined ? t("addAdministrator") : `${t("newPassword")}: ${person.name}`}
-      </h3>
-      <p>{t("passOn")}</p>
-      {person === undefined ? (
-        <NameField />
-      ) : (
-        <input name="username" autocomplete="username" value={person.name} hidden />
-      )}
+    <SaveDialog title={t("addAdministrator")} submit={submit} close={close}>
+      <p class="muted">{t("passOn")}</p>
+      <NameField />
       <NewPassword />
-    </Form>
+    </SaveDialog>
+  );
+}
+
+function RenameAdministrator({ person: { id, name }, close }: TaskProps) {
+  const t = useTexts("access");
+  const submit = async ({ username = "" }: Fields) => {
+    const result = await send("PATCH", `${PATH}/${id}`, { name: username.trim() });
+    if (result.ok) close();
+    return explained(result, { 409: t("nameTaken") });
+  };
+
+  return (
+    <SaveDialog title={t("renameTitle", { name })} submit={submit} close={close}>
+      <p class="muted">{t("renameHelp")}</p>
+      <NameField name={name} />
+    </SaveDialog>
+  );
+}
+
+function SetPassword({ person: { id, name }, close }: TaskProps) {
+  const t = useTexts("access");
+  const submit = async ({ newPassword: password }: Fields) => {
+    const result = await send("PUT", `${PATH}/${id}/password`, { password });
+    if (result.ok) close(t("canSignIn", { name }));
+    return result;
+  };
+
+  return (
+    <SaveDialog title={t("setPasswordTitle", { name })} submit={submit} close={close}>
+      <p class="muted">{t("setPasswordHelp", { name })}</p>
+      <input name="username" autocomplete="username" value={name} hidden />
+      <NewPassword />
+    </SaveDialog>
+  );
+}
+
+function ChangeOwnPassword({ person: { id, name }, close }: TaskProps) {
+  const t = useTexts("access");
+  const submit = async ({ password = "", newPassword = "" }: Fields) => {
+    const result = await changeOwnPassword({ id, name, password: newPassword }, password);
+    if (result.ok) close(t("passwordChanged"));
+    return explained(result, { 403: t("wrongCurrentPassword"), 429: t("tooManyAttempts") });
+  };
+
+  return (
+    <SaveDialog title={t("changePassword")} submit={submit} close={close}>
+      <input name="username" autocomplete="username" value={name} hidden />
+      <CurrentPassword label={t("currentPassword")} />
+      <NewPassword />
+    </SaveDialog>
+  );
+}
+
+interface SaveDialogProps {
+  readonly title: string;
+  submit(fields: Fields): Promise<WriteResult>;
+  close(): void;
+}
+
+function SaveDialog({ title, submit, close, children }: RenderableProps<SaveDialogProps>) {
+  return (
+    <Dialog title={title} close={close}>
+      <Form button={useLocale().t("save")} submit={submit} cancel={() => close()}>
+        {children}
+      </Form>
+    </Dialog>
   );
 }

@@ -1,15 +1,11 @@
-import { useInterval } from "../browser/use-now.ts";
-import { askToSignIn, retryStoredLink } from "../connection/own-key.ts";
+import type { RenderableProps } from "preact";
+import { askToSignIn } from "../connection/credential.ts";
 import type { User } from "../connection/user.ts";
 import { useTexts } from "../texts/locale.ts";
 
-/** A Pi refuses links until it knows the time, and nobody reloads a wall screen. */
-const RETRY_LINK_MS = 30_000;
-
 /** Stands in for every view while the user may read nothing. */
-export function ClosedOffice({ user }: { readonly user: User }) {
+export function ClosedOffice({ user, children }: RenderableProps<{ readonly user: User }>) {
   const t = useTexts("common");
-  useInterval(RETRY_LINK_MS, retryStoredLink);
   return (
     <div class="closed-office">
       <h1>Watercooler</h1>
@@ -19,6 +15,7 @@ export function ClosedOffice({ user }: { readonly user: User }) {
       <button type="button" onClick={askToSignIn}>
         {t("closedOffice.signIn")}
       </button>
+      {children}
     </div>
   );
 }

@@ -1,18 +1,16 @@
 import { useEffect } from "preact/hooks";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
-import { showsFirstSteps, useUser } from "../connection/user.ts";
+import { showsFirstSteps } from "../connection/user.ts";
 import { QrCode } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { AddPi } from "./join-codes.tsx";
-import { RecoveryKey } from "./recovery-key.tsx";
 
-/** The steps for the owner of a new office. The office's own data ticks them off. */
+/** The steps for the first administrator of a new office. The office's own data ticks them off. */
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
-  const user = useUser();
   const url = lastingUrl(location.origin, office.self.office_url);
   const steps = [
     { title: tCommon("addPi"), isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
@@ -37,11 +35,6 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
           <QrCode text={`${url}/#/people/register`} />
         </>
       ),
-    },
-    {
-      title: t("saveKey"),
-      isDone: user?.recovery_key === "saved",
-      content: user && <RecoveryKey user={user} />,
     },
   ];
   const areDone = steps.every(({ isDone }) => isDone);

@@ -1,19 +1,16 @@
 import { useState } from "preact/hooks";
-import { DAY_MS } from "#base/time/time";
-import { codeRevocation, dependantsOf, newJoinCode, removeLeftOut } from "#trust/members/changes";
-import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
+import type { JoinCodeDocument } from "#trust/members/schemas";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
-import { authorName } from "../texts/author-name.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { expiryAfter } from "./expiry.ts";
 import { InstallLine } from "./install-line.tsx";
-import { StayingPis } from "./staying-pis.tsx";
+import { RowText, useRows } from "./rows.tsx";
 
 const USES = [1, 5, 20, 200];
 const DAYS = [1, 7, 30];
-const SECRET_BYTES = 16;
 
 export function AddPiPage({ office }: { readonly office: LiveOffice }) {
   return (
@@ -30,14 +27,14 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   const [code, setCode] = useState("");
   const [known] = useState(office.nodes);
   const arrived = [...office.nodes.values()].filter(({ id }) => !known.has(id));
-  const create = ({ uses, days }: Fields) =>
-    administer(async (session, client) => {
-      const endsMs = await client.endAfter(session, Number(days) * DAY_MS);
-      const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
-      const made = newJoinCode({ office: session.office, uses: Number(uses), endsMs }, secret);
-      await client.change(session, [made.change]);
-      setCode(made.code);
-    });
+
+  const create = async ({ uses, days }: Fields) => {
+    const body = { uses: Number(uses), expires_at: await expiryAfter(Number(days)) };
+    const result = await send<{ code: string }>("POST", "/v1/join-codes", body);
+    if (result.ok) setCode(result.document.code);
+    return result;
+  };
+
   if (code === "") {
     return (
       <Form button={t("createCode")} submit={create}>
@@ -48,9 +45,9 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
           options={USES.map((uses) => [`${uses}`, `${uses}`])}
         />
         <Choice
-          label={t("validFor")}
+          label={t("expires")}
           name="days"
-          options={DAYS.map((days) => [`${days}`, t("days", { count: days })])}
+          options={DAYS.map((days) => [`${days}`, t("inDays", { count: days })])}
         />
       </Form>
     );
@@ -72,66 +69,29 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** The join codes that were made. The codes themselves are stored nowhere. */
+/** The join codes and their use. The codes themselves are stored nowhere. */
 export function JoinCodes() {
-  const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("access");
-  const [asked, setAsked] = useState<{ key: string; members: readonly MemberDocument[] }>();
-
-  const revoke = (key: string, members: readonly MemberDocument[], keep: readonly string[]) =>
-    administer(async (session, client) => {
-      const { changes, leftOut } = codeRevocation(members, key, { signer: session.key.id, keep });
-      await client.change(session, changes);
-      const remaining = await removeLeftOut(leftOut, (part) => client.change(session, part));
-      if (remaining.length > 0) alert(tCommon("leftOutRemain"));
-      setAsked(undefined);
-    });
-  const begin = async (key: string) => {
-    const found = await administer(({ send }) => send("GET", "/v1/members"));
-    if (!found.ok) return found;
-
-    const members = found.document as readonly MemberDocument[];
-    const { pis, unseen } = dependantsOf(members, key);
-    if (pis.length + unseen.length === 0) return revoke(key, members, []);
-    setAsked({ key, members });
-    return found;
-  };
-
+  const rows = useRows();
+  const codes = useDocument<JoinCodeDocument[]>("/v1/join-codes") ?? [];
   return (
     <>
       <ul class="rows">
-        {useDocument<JoinCodeDocument[]>("/v1/join-codes")?.map(
-          ({ key, uses, used, ends, by, state }) => (
-            <li key={key}>
-              <span>
-                <b>{t("usedBy", { used, uses })}</b>
-                <small>
-                  {state === "open"
-                    ? t("until", { date: format.date(ends) })
-                    : t(`codeStates.${state}`)}
-                  {` · ${t("madeBy", { name: authorName(by, tCommon) })}`}
-                </small>
-                {used > uses && <small>{t("overused")}</small>}
-              </span>
-              {state !== "revoked" && asked?.key !== key && (
-                <Form button={t("revoke")} question={t("revokeCode")} submit={() => begin(key)} />
-              )}
-            </li>
-          ),
-        )}
+        {codes.map((code) => (
+          <li key={code.id}>
+            <RowText row={rows.joinCode(code)} />
+            {code.state === "open" && (
+              <Form
+                button={t("revoke")}
+                question={t("revokeCode")}
+                submit={() => send("DELETE", `/v1/join-codes/${code.id}`)}
+              />
+            )}
+          </li>
+        ))}
       </ul>
-      {asked ? (
-        <StayingPis
-          key={asked.key}
-          dependants={dependantsOf(asked.members, asked.key)}
-          button={t("revoke")}
-          submit={(keep) => revoke(asked.key, asked.members, keep)}
-          cancel={() => setAsked(undefined)}
-        />
-      ) : (
-        <a href={ADD_PI_HREF}>{tCommon("addPi")}</a>
-      )}
+      <a href={ADD_PI_HREF}>{tCommon("addPi")}</a>
     </>
   );
 }

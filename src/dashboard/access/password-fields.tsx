@@ -1,10 +1,10 @@
-// The fields of the forms in which somebody chooses a password.
+// The fields for names and passwords, with the attributes that password managers look for.
 
-import { useEffect, useState } from "preact/hooks";
-import { PASSWORD_LENGTH_MIN, proposePassword } from "#api/client/passwords";
-import type { Fields } from "../forms/forms.tsx";
+import { useState } from "preact/hooks";
+import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
+import { failure, type WriteResult } from "../connection/requests.ts";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
-import { focusOnOpen, SmallButton } from "../parts/controls.tsx";
+import { focusOnOpen } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 export function NameField({ name }: { readonly name?: string | undefined }) {
@@ -15,6 +15,7 @@ export function NameField({ name }: { readonly name?: string | undefined }) {
         ref={focusOnOpen}
         name="username"
         autocomplete="username"
+        spellcheck={false}
         defaultValue={name}
         maxLength={NAME_LENGTH_MAX}
         pattern=".*\S.*"
@@ -24,44 +25,52 @@ export function NameField({ name }: { readonly name?: string | undefined }) {
   );
 }
 
-/** Proposes six words. The field hides its text, so that password managers save it. */
+export function CurrentPassword(props: { label: string; given?: string | undefined }) {
+  return (
+    <label>
+      {props.label}
+      <input
+        name="password"
+        type="password"
+        autocomplete="current-password"
+        defaultValue={props.given}
+        required
+      />
+    </label>
+  );
+}
+
 export function NewPassword() {
   const t = useTexts("access");
-  const [proposed, setProposed] = useState("");
-  const [typed, setTyped] = useState<string>();
   const [isShown, setShown] = useState(false);
-  useEffect(() => void proposePassword().then(setProposed), []);
   return (
     <>
       <label>
         {t("newPassword")}
         <input
-          name="password"
-          type="password"
+          name="newPassword"
+          {...(isShown ? { type: "text" } : { type: "password" })}
           autocomplete="new-password"
-          value={typed ?? proposed}
-          onInput={(event) => setTyped(event.currentTarget.value)}
+          autocapitalize="none"
+          spellcheck={false}
+          minLength={PASSWORD_LENGTH_MIN}
+          aria-describedby="password-help"
           required
         />
       </label>
-      <input name="proposed" type="hidden" value={proposed} />
-      {typed === undefined || isShown ? (
-        <code class="secret">{typed ?? proposed}</code>
-      ) : (
-        <SmallButton onClick={() => setShown(true)}>{t("showPassword")}</SmallButton>
-      )}
-      <p class="muted">{t("passwordHelp", { length: PASSWORD_LENGTH_MIN })}</p>
+      <p id="password-help" class="muted">
+        {t("passwordHelp", { length: PASSWORD_LENGTH_MIN })}
+      </p>
+      <label class="tick">
+        <input type="checkbox" checked={isShown} onChange={() => setShown(!isShown)} />
+        {t("showPassword")}
+      </label>
     </>
   );
 }
 
-/** Whether the form must refuse its `NewPassword`. The proposed words need no estimator. */
-export async function isGuessable({
-  username = "",
-  password = "",
-  proposed,
-}: Fields): Promise<boolean> {
-  if (proposed && password === proposed) return false;
-  const { isStrongPassword } = await import("#api/client/password-strength");
-  return !isStrongPassword(password, username);
+/** Replaces the Pi's English error message with the text for its HTTP status, if there is one. */
+export function explained(result: WriteResult, texts: Readonly<Record<number, string>>) {
+  const text = result.ok ? undefined : texts[result.status];
+  return text === undefined ? result : failure(text);
 }

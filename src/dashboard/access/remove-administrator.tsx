@@ -1,82 +1,63 @@
-import { useEffect, useState } from "preact/hooks";
-import { type Leaving, previewLeaving, removeAdministrator } from "#api/client/leaving";
-import { shortId } from "#base/id";
-import type { DeviceDocument } from "#office/devices/schemas";
-import { administer, errorText, type WriteResult } from "../connection/requests.ts";
-import { type Fields, Form, useDocument } from "../forms/forms.tsx";
-import { settingsTexts } from "../forms/settings-texts.ts";
-import { roomName } from "../texts/format.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import type { AdministratorDocument, TokenDocument } from "#office/access/schemas";
+import type { JoinCodeDocument } from "#trust/members/schemas";
+import { send } from "../connection/requests.ts";
+import { type Fields, Form } from "../forms/forms.tsx";
+import { SecondaryButton } from "../parts/controls.tsx";
+import { useTexts } from "../texts/locale.ts";
+import { Dialog } from "./dialog.tsx";
+import { MissingLists } from "./missing-lists.tsx";
+import { Checklist, useRows } from "./rows.tsx";
+import { useLists } from "./use-lists.ts";
 
 interface Props {
-  readonly person: { readonly name: string; readonly key: string };
+  readonly person: AdministratorDocument;
   close(message?: string): void;
 }
 
-/** Shows what ends with an administrator, lets the owner keep links, and removes her. */
-export function RemoveAdministrator({ person: { name, key }, close }: Props) {
-  const locale = useLocale();
-  const { t: tCommon } = locale;
+/** Removes an administrator, and revokes those of their tokens and join codes that stay ticked. */
+export function RemoveAdministrator({ person: { id, name }, close }: Props) {
+  const tCommon = useTexts("common");
   const t = useTexts("access");
-  const devices = useDocument<DeviceDocument[]>("/v1/devices");
-  const [found, setFound] = useState<WriteResult<Leaving>>();
-  useEffect(() => {
-    void administer((session) => previewLeaving(session, key)).then(setFound);
-  }, [key]);
-  if (found?.ok === false) return <p role="status">{errorText(found, tCommon)}</p>;
-  if (found === undefined) return <p role="status">{tCommon("loading")}</p>;
+  const rows = useRows();
+  const lists = useLists<[TokenDocument[], JoinCodeDocument[]]>("/v1/tokens", "/v1/join-codes");
+  if (lists === undefined) return null;
 
-  const { links, pis } = found.document;
-  const trusted = pis.filter(({ isSuspect }) => !isSuspect).map((one) => one.name);
-  const suspect = pis.filter(({ isSuspect }) => isSuspect);
-  const secrets = found.document.secrets.map((secret) => {
-    const [table, id = ""] = secret.split("/");
-    if (table === "setting") return settingsTexts(locale).names.fullTitle(id);
-    if (table === "calendar") return t("calendarOf", { room: roomName(id) });
-    return t("passwordOf", { device: devices?.find((one) => one.id === id)?.name ?? id });
-  });
-  const changeSecrets =
-    secrets.length > 0 && t("changeSecrets", { name, secrets: secrets.join("; ") });
+  // Without the lists, the removal would revoke tokens that the user has not seen.
+  if (!lists.ok) {
+    return (
+      <Dialog title={t("removeTitle", { name })} close={close}>
+        <div class="fields">
+          <MissingLists failed={lists} />
+          <p class="actions">
+            <SecondaryButton onClick={() => close()}>{tCommon("close")}</SecondaryButton>
+          </p>
+        </div>
+      </Dialog>
+    );
+  }
 
-  const submit = (kept: Fields) =>
-    administer(async (session) => {
-      const { endedLinks, lost } = await removeAdministrator(
-        session,
-        found.document,
-        Object.keys(kept),
-      );
-      const sentences = [
-        t("isRemoved", { name }),
-        endedLinks.length > 0 &&
-          t("linksStopped", { links: endedLinks.map((one) => one.name).join(", ") }),
-        lost.length > 0 && t("changesLost", { count: lost.length }),
-        changeSecrets,
-        t("endSsh", { name }),
-      ];
-      close(sentences.filter(Boolean).join(" "));
-    });
+  const [allTokens, allCodes] = lists.document;
+  const isTheirs = (one: TokenDocument | JoinCodeDocument) => one.created_by.administrator === id;
+  const tokens = allTokens.filter(isTheirs);
+  const codes = allCodes.filter((one) => isTheirs(one) && one.state === "open");
+  const created = [...tokens, ...codes].map((one) => one.id);
+
+  const submit = async (ticked: Fields) => {
+    const kept = created.filter((one) => !(one in ticked));
+    const query = kept.length > 0 ? `?keep=${kept.join(",")}` : "";
+    const result = await send("DELETE", `/v1/administrators/${id}${query}`);
+    if (result.ok) close(t("isRemoved", { name }));
+    return result;
+  };
+
   return (
-    <Form button={`${t("remove")} ${name}`} submit={submit} cancel={() => close()}>
-      <p>{t("whatStays", { name })}</p>
-      {links.length > 0 && <p>{t("linksStop", { name })}</p>}
-      {links.map((link) => (
-        <Keep key={link.key} id={link.key} text={`${link.name} · ${t(`roles.${link.role}`)}`} />
-      ))}
-      {trusted.length > 0 && <p>{t("addedPis", { name, pis: trusted.join(", ") })}</p>}
-      {suspect.length > 0 && <p>{t("suspectPis")}</p>}
-      {suspect.map((pi) => (
-        <Keep key={pi.id} id={pi.id} text={`${pi.name} · ${shortId(pi.id)}`} />
-      ))}
-      {changeSecrets && <p>{changeSecrets}</p>}
-    </Form>
-  );
-}
-
-function Keep({ id, text }: { readonly id: string; readonly text: string }) {
-  return (
-    <label class="tick">
-      <input type="checkbox" name={id} />
-      <span>{text}</span>
-    </label>
+    <Dialog title={t("removeTitle", { name })} close={close}>
+      <Form button={t("remove")} submit={submit} cancel={() => close()}>
+        <p>{t("removeHelp", { name })}</p>
+        {created.length > 0 && <p>{t("revokeCreated", { name })}</p>}
+        <Checklist title={t("titles.tokens")} rows={tokens.map(rows.token)} ticked="all" />
+        <Checklist title={t("titles.join-codes")} rows={codes.map(rows.joinCode)} ticked="all" />
+      </Form>
+    </Dialog>
   );
 }

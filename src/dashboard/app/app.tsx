@@ -11,7 +11,7 @@ import {
   type NodeEvent,
   nodeEvents,
 } from "../connection/office.ts";
-import { originsToTry } from "../connection/serving-pi.ts";
+import { noteAlivePis, originsToTry } from "../connection/serving-pi.ts";
 import { may, refreshUser, useUser } from "../connection/user.ts";
 import { lazy } from "../parts/lazy.tsx";
 import { StayRegistered } from "../people/stay-registered.tsx";
@@ -28,6 +28,9 @@ const WallView = lazy(async () => (await import("../screens/wall-view.tsx")).Wal
 const DoorSign = lazy(async () => (await import("../screens/door-sign.tsx")).DoorSign);
 const PlanView = lazy(async () => (await import("../rooms/plan-view.tsx")).PlanView);
 const PeopleView = lazy(async () => (await import("../people/people-view.tsx")).PeopleView);
+const RemoveOwnPhone = lazy(
+  async () => (await import("../people/remove-own-phone.tsx")).RemoveOwnPhone,
+);
 const NetworkView = lazy(async () => (await import("../network/network-view.tsx")).NetworkView);
 const PiList = lazy(async () => (await import("../nodes/pi-list.tsx")).PiList);
 const PiPage = lazy(async () => (await import("../nodes/pi-page.tsx")).PiPage);
@@ -93,7 +96,9 @@ export function App() {
         >
           {recording && <RecordingNote recording={recording} />}
           {isClosed ? (
-            <ClosedOffice user={user} />
+            <ClosedOffice user={user}>
+              {user.you.kind === "visitor" && <RemoveOwnPhone />}
+            </ClosedOffice>
           ) : office === undefined ? (
             <p class="empty">{connection.state === "lost" ? t("noDataYet") : t("loading")}</p>
           ) : (
@@ -107,7 +112,7 @@ export function App() {
       <p class="visually-hidden" aria-live="polite">
         {events.map(({ name, event }) => t(`nodeEvents.${event}`, { name })).join(", ")}
       </p>
-      {/* These plain links carry no key. */}
+      {/* These plain links carry no token. */}
       <footer hidden={user?.visitor.role === "none"}>
         <p>
           {t("footer", { name: source })}{" "}
@@ -227,9 +232,12 @@ function useOffice() {
       others: () => originsToTry(latest),
       shown: () => ((latest?.rooms.size ?? 0) < LARGE_OFFICE_ROOMS ? undefined : shownRooms()),
       message: (message) => {
-        if (message.type === "snapshot") void refreshUser();
         const next = applyMessage(latest, message, performance.now());
         if (next === undefined) return;
+
+        if (next.nodes !== latest?.nodes) noteAlivePis(next);
+        if (message.type === "snapshot") void refreshUser();
+
         const news = nodeEvents(latest, next);
         if (news.length > 0) setEvents(news);
         latest = next;

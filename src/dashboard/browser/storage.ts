@@ -1,18 +1,21 @@
+/** `sessionStorage` belongs to one tab and survives a reload. `localStorage` lasts for good. */
+export type StorageArea = "localStorage" | "sessionStorage";
+
 /** The value that this browser has stored under a key. Undefined or null if there is none. */
-export function readStored(key: string): unknown {
+export function readStored(key: string, area: StorageArea = "localStorage"): unknown {
   try {
-    return JSON.parse(localStorage.getItem(key) ?? "null");
+    return JSON.parse(window[area].getItem(key) ?? "null");
   } catch {
     return undefined;
   }
 }
 
 /** Stores a value in this browser. Undefined deletes it. */
-export function store(key: string, value: unknown): void {
+export function store(key: string, value: unknown, area: StorageArea = "localStorage"): void {
   try {
-    if (value === undefined) localStorage.removeItem(key);
-    else localStorage.setItem(key, JSON.stringify(value));
+    if (value === undefined) window[area].removeItem(key);
+    else window[area].setItem(key, JSON.stringify(value));
   } catch {
-    // Without storage the page works, but it remembers no choices or link.
+    // Without storage the page works, but it forgets everything when it is reloaded.
   }
 }

@@ -1,13 +1,15 @@
 import { parseJson } from "#base/text/json";
+import { credential } from "./credential.ts";
 import type { LiveMessage, LiveShow, LiveSnapshot } from "./live-messages.ts";
-import { ownKey } from "./own-key.ts";
-import { liveProtocols } from "./requests.ts";
 import {
   abortRequests,
-  apiUrl,
+  askedOrigin,
+  forgetOffices,
   keepPageFiles,
+  officeAt,
   setAnsweringPi,
   setServingPi,
+  wasAlive,
 } from "./serving-pi.ts";
 
 export type LiveConnection =
@@ -18,6 +20,7 @@ export type LiveConnection =
   | { readonly state: "lost"; readonly retryAtMs: number };
 
 const LIVE_PATH = "/v1/live";
+const LIVE_PROTOCOL = "watercooler.v1";
 const FIRST_PAUSE_MS = 500;
 const PAUSE_MS_MAX = 15_000;
 const PAUSE_GROWTH = 1.7;
@@ -72,7 +75,7 @@ export class LiveClient {
   start(): void {
     window.addEventListener("online", this.retryNow);
     document.addEventListener("visibilitychange", this.retryNow);
-    ownKey.listen(() => this.changeKey());
+    credential.listen(() => this.changeCredential());
     this.connect();
   }
 
@@ -96,29 +99,42 @@ export class LiveClient {
     this.cancelAttempts();
     this.setState({ state: "connecting" });
     this.tried = "home";
-    this.attempt(this.home);
+    forgetOffices();
+    void this.attempt(this.home);
     const others = this.listener.others().filter((origin) => origin !== this.home);
     this.after(HEAD_START_MS, () => {
       this.tried = "all";
-      for (const origin of others.slice(0, OTHERS_MAX)) this.attempt(origin);
-      // With a key, the sockets open later.
-      if (this.attempts.size === 0 && ownKey.value === undefined) this.retryLater();
+      for (const origin of others.slice(0, OTHERS_MAX)) void this.attempt(origin);
+      // With a token, the sockets open later.
+      if (this.attempts.size === 0 && !credential.value) this.retryLater();
     });
     this.after(ATTEMPT_MS_MAX, () => this.retryLater());
   }
 
-  private attempt(origin: string): void {
+  private async attempt(origin: string): Promise<void> {
     const { round } = this;
-    const open = (protocols: string[]) => round === this.round && this.open(origin, protocols);
-    if (ownKey.value === undefined) open([]);
-    else liveProtocols(ownKey.value.secret, origin, LIVE_PATH).then(open, () => open([]));
+    const own = credential.value;
+    if (own === undefined) return this.open(origin, []);
+
+    const office = await officeAt(origin);
+    if (round !== this.round) return;
+
+    if (office === own.office) {
+      // A Pi that was last seen dead gets the token only after another Pi has seen it alive.
+      this.open(origin, wasAlive(origin) ? [LIVE_PROTOCOL, `bearer.${own.token}`] : []);
+    } else if (this.socket !== undefined) {
+      this.reconnect();
+    } else if (office !== undefined && this.listener.others().length === 0) {
+      // The stored token is from an office that used to be at the page's address.
+      this.listener.refused();
+    }
   }
 
-  /** The key decides what the socket sends. The same Pi is asked, so that open requests go on. */
-  private changeKey(): void {
+  /** The token decides what the socket sends. The same Pi is asked, so that open requests go on. */
+  private changeCredential(): void {
     this.cancelAttempts();
     if (this.socket === undefined) this.connect();
-    else this.attempt(this.askedOrigin());
+    else void this.attempt(askedOrigin());
   }
 
   private open(origin: string, protocols: string[]): void {
@@ -127,17 +143,18 @@ export class LiveClient {
     this.attempts.add(socket);
     socket.onclose = () => {
       this.attempts.delete(socket);
-      // The key may have been revoked: try again without it.
-      if (protocols.length > 0) return this.open(origin, []);
-      // The open socket still has the rights of the former key.
+      // The open socket still has the rights of the former token.
       if (this.socket !== undefined) return this.reconnect();
       void this.checkForRefusal(origin);
       const isSearching = this.tried === "all";
-      if (isSearching && this.attempts.size === 0 && ownKey.value === undefined) this.retryLater();
+      if (isSearching && this.attempts.size === 0 && !credential.value) this.retryLater();
     };
     socket.onmessage = ({ data }) => {
       const message = parseJson(String(data)) as LiveMessage | undefined;
-      if (message?.type === "snapshot") this.use(socket, origin, message);
+      if (message?.type !== "snapshot") return;
+
+      this.use(socket, origin, message);
+      if (protocols.length === 0 && credential.value && wasAlive(origin)) this.changeCredential();
     };
   }
 
@@ -145,18 +162,13 @@ export class LiveClient {
   private async checkForRefusal(origin: string): Promise<void> {
     if (!(await answers(origin))) return;
 
-    // A signed request counts at only one Pi, so requests stay with theirs while it answers.
-    const asked = this.askedOrigin();
+    // Requests stay with their Pi while it answers, so that they see their own changes.
+    const asked = askedOrigin();
     const isLost = asked !== origin && !(await answers(asked));
     if (this.socket !== undefined) return;
 
-    if (isLost && asked === this.askedOrigin()) setAnsweringPi(origin);
+    if (isLost && asked === askedOrigin()) setAnsweringPi(origin);
     this.listener.refused();
-  }
-
-  /** The origin of the Pi that gets the page's requests. */
-  private askedOrigin(): string {
-    return apiUrl("/").slice(0, -1) || this.home;
   }
 
   private use(socket: WebSocket, origin: string, snapshot: LiveSnapshot): void {
@@ -201,7 +213,7 @@ export class LiveClient {
 
   private restartSilenceTimer(): void {
     clearTimeout(this.silenceTimer);
-    // The page itself may have been busy, such as with a password. Its messages then wait unread.
+    // The page itself may have been busy. Its messages then wait unread.
     this.silenceTimer = window.setTimeout(() => {
       this.silenceTimer = window.setTimeout(() => this.reconnect(), UNREAD_MS);
     }, SILENCE_MS_MAX - UNREAD_MS);

@@ -1,175 +1,159 @@
-// The page's requests. The code that signs is loaded only in a browser that has a key.
+// The page's requests to the REST API.
 
 import type { TFunction } from "i18next";
-import type { Session } from "#api/client/access";
 import type { ProblemDocument } from "#api/schemas";
-import type { Change } from "#base/change";
-import type { NodeId } from "#base/id";
-import type { AccessDocument } from "#office/access/schemas";
-import { askToSignIn, dropKey, isSignedIn, ownKey } from "./own-key.ts";
-import { apiUrl, piFetch } from "./serving-pi.ts";
+import {
+  askToSignIn,
+  credential,
+  isSignedIn,
+  noteRefusal,
+  type StoredToken,
+} from "./credential.ts";
+import { apiUrl, askedOrigin, officeAt, piFetch, wasAlive } from "./serving-pi.ts";
 
-export const ACCESS_PATH = "/v1/access";
 /** In place of an HTTP status when no answer came. */
 export const NO_ANSWER = 0;
-export const UNKNOWN_KEY = 401;
-export const NOT_ALLOWED = 403;
+const UNAUTHORIZED = 401;
+const NOT_ALLOWED = 403;
+export const CHANGED_MEANWHILE = 412;
 const IMPOSSIBLE = 422;
 /** A running Pi answers sooner. One without power never does. */
 const OWN_ADDRESS_MS_MAX = 4_000;
 
-interface RequestOptions {
-  readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-  readonly body?: string;
+type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
+
+export interface RequestOptions {
+  readonly method?: Method;
+  /** It is sent as JSON. */
+  readonly body?: unknown;
   /** The Pi to ask. Default: the one that sends the live data. */
   readonly origin?: string;
   /** A media type. */
   readonly accept?: string;
+  /** The `etag` of an earlier result. The Pi answers 412 if the resource has changed since. */
+  readonly ifMatch?: string | undefined;
   /** Ends the request. Default: it ends when the live socket closes. */
   readonly signal?: AbortSignal;
 }
 
-/** The result of a write. `detail` is the Pi's error message. */
-export type WriteResult<T = unknown> = { readonly ok: true; readonly document: T } | FailedRequest;
+/** The result of a request. `document` is the parsed body, and `etag` the reply's ETag header. */
+export type WriteResult<T = unknown> =
+  { readonly ok: true; readonly document: T; readonly etag?: string } | FailedRequest;
 
 export interface FailedRequest {
   readonly ok: false;
   readonly status: number;
+  /** The Pi's error message. */
   readonly detail: string;
-  /** For refused changes: the wrong values. */
+  /** The fields of the body that were wrong. */
   readonly errors?: ProblemDocument["errors"];
 }
 
-class Refusal extends Error {
-  constructor(readonly failure: FailedRequest) {
-    super(failure.detail);
-  }
-
-  /** The signing code, which the commands share, reads this. */
-  get status(): number {
-    return this.failure.status;
-  }
-}
+/** It settles when the page has replaced a session that it has ended on purpose. */
+let renewal: Promise<unknown> | undefined;
 
 /** A failure that the page found by itself. The text is for the user. */
 export function failure(detail: string): FailedRequest {
   return { ok: false, status: IMPOSSIBLE, detail };
 }
 
-/** Changes data of the office. If that needs an administrator, it asks to sign in first. */
-export function change(changes: readonly Change[]): Promise<WriteResult> {
-  return signingIn(() => changeIfAllowed(changes));
-}
-
-/** Like `change`, but it never asks to sign in. */
-export async function changeIfAllowed(changes: readonly Change[]): Promise<WriteResult> {
-  const body = JSON.stringify({ changes });
-  const signed = await withSession((session, client) => client.change(session, changes));
-  // On the office network, a link must not allow less than no link.
-  if (signed.ok || isSignedIn() || !needsMore(signed)) return signed;
-  return resultOf(fetchAs(undefined, "/v1/changes", { method: "POST", body }));
-}
-
-/** Calls a route. If that needs an administrator, it asks to sign in first. */
-export function send(
-  method: RequestOptions["method"],
+/**
+ * Calls a route, and never rejects. If the route needs an administrator and nobody is signed in,
+ * it opens the sign-in dialog and repeats the request afterwards.
+ */
+export async function send<T = unknown>(
+  method: Method,
   path: string,
   body?: unknown,
-): Promise<WriteResult> {
-  return signingIn(() => resultOf(signedFetch(path, optionsOf(method, body))));
-}
-
-type Client = typeof import("#api/client/access");
-type Steps<T> = (session: Session, client: Client) => Promise<T>;
-
-/** Runs steps of `api/client/access.ts`. It asks to sign in first if nobody has. */
-export function administer<T>(steps: Steps<T>): Promise<WriteResult<T>> {
-  return signingIn(() => withSession(steps));
-}
-
-type Edits = typeof import("#api/client/edits");
-
-/** Like `administer`, with the functions that build a change on a signed value. */
-export function withEdits<T>(
-  steps: (session: Session, client: Client & Edits) => Promise<T>,
+  options: Pick<RequestOptions, "ifMatch"> = {},
 ): Promise<WriteResult<T>> {
-  return administer(async (session, client) =>
-    steps(session, { ...client, ...(await import("#api/client/edits")) }),
-  );
+  const result = await sendIfAllowed<T>(method, path, body, options);
+  if (result.ok || isSignedIn() || !needsMore(result)) return result;
+
+  await askToSignIn();
+  return isSignedIn() ? sendIfAllowed(method, path, body, options) : result;
 }
 
-async function signingIn<T>(attempt: () => Promise<WriteResult<T>>): Promise<WriteResult<T>> {
-  const result = await attempt();
-  if (result.ok || isSignedIn() || !needsMore(result)) return result;
-  await askToSignIn();
-  return isSignedIn() ? attempt() : result;
+/** Like `send`, but it never opens the sign-in dialog. */
+export async function sendIfAllowed<T = unknown>(
+  method: Method,
+  path: string,
+  body?: unknown,
+  options: Pick<RequestOptions, "ifMatch"> = {},
+): Promise<WriteResult<T>> {
+  const request = { method, body, ...options };
+  const result = await resultOf<T>(apiFetch(path, request));
+  if (result.ok || credential.value?.kind !== "token" || !needsMore(result)) return result;
+
+  // On the office network, a share link must not allow less than a visitor may do.
+  const asVisitor = await resultOf<T>(fetchAs(undefined, path, request));
+  return asVisitor.ok || !needsMore(asVisitor) ? asVisitor : result;
 }
 
 function needsMore({ status }: FailedRequest): boolean {
-  return status === UNKNOWN_KEY || status === NOT_ALLOWED;
+  return status === UNAUTHORIZED || status === NOT_ALLOWED;
 }
 
-export type Fetcher = (path: string, options: RequestOptions) => Promise<Response>;
+/**
+ * Sends a request with this page's session or token. If the Pi that sends the live data refuses
+ * that, the page goes on without it. Rejects if no answer comes.
+ */
+export async function apiFetch(path: string, options: RequestOptions = {}): Promise<Response> {
+  const own = credential.value;
+  if (own === undefined) return fetchAs(undefined, path, options);
 
-/** The `send` of a session. Use it within `withSession`, which catches its refusals. */
-export function senderOf(fetcher: Fetcher): Session["send"] {
-  return async (method, path, body) => {
-    const result = await resultOf(fetcher(path, optionsOf(method, body)));
-    if (result.ok) return result.document;
-    throw new Refusal(result);
-  };
+  const reply = await fetchIfTrusted(own, path, options);
+  if (reply.status !== UNAUTHORIZED || options.origin !== undefined) return reply;
+
+  await renewal;
+  noteRefusal(own);
+  return apiFetch(path, options);
 }
 
-/** Runs steps with a key, by default this page's own. */
-export async function withSession<T>(
-  steps: Steps<T>,
-  secret = ownKey.value?.secret,
-  fetcher: Fetcher = signedFetch,
-): Promise<WriteResult<T>> {
-  const noKey = { ...failure(""), status: UNKNOWN_KEY };
-  if (secret === undefined) return noKey;
-  const send = senderOf(fetcher);
-  try {
-    const [client, key] = await Promise.all([import("#api/client/access"), keyOf(secret)]);
-    const access = (await send("GET", ACCESS_PATH)) as AccessDocument;
-    const office = ownKey.value?.office ?? access.office;
-    if (key === undefined) return noKey;
-    return { ok: true, document: await steps({ office: office as NodeId, key, send }, client) };
-  } catch (error) {
-    return error instanceof Refusal ? error.failure : failure((error as Error).message);
-  }
+/**
+ * Runs steps that replace the session. Requests that are refused meanwhile wait for the new one.
+ */
+export async function whileRenewing(
+  steps: (session: StoredToken) => Promise<WriteResult>,
+): Promise<WriteResult> {
+  if (credential.value === undefined) return { ok: false, status: UNAUTHORIZED, detail: "" };
+
+  const result = steps(credential.value);
+  renewal = result;
+  return result;
 }
 
-/** Sends a request with this page's key. If the key no longer counts, it goes on without. */
-export async function signedFetch(
+/**
+ * Sends a request that contains a token or a password, but only to a Pi of its office that was last
+ * seen alive, because DHCP gives a dead Pi's address to other machines. A Pi of another office gets
+ * nothing, and counts as having answered 401. Rejects if no Pi may be asked, or no answer comes.
+ */
+export async function fetchIfTrusted(
+  { office, token }: { readonly office: string; readonly token?: string },
   path: string,
-  options: RequestOptions = { method: "GET" },
+  options: RequestOptions = {},
 ): Promise<Response> {
-  const own = ownKey.value;
-  const attempt = () => fetchAs(own?.secret, path, options);
-  let reply = await attempt();
-  // The challenge may have come from another Pi that answers to the office's name.
-  if (own !== undefined && reply.status === UNKNOWN_KEY) reply = await attempt();
-  if (own === undefined || reply.status !== UNKNOWN_KEY) return reply;
-  dropKey(own);
-  return signedFetch(path, options);
+  const origin = options.origin ?? askedOrigin();
+  const found = wasAlive(origin) ? await officeAt(origin) : undefined;
+  if (found === undefined) throw new Error(`No known Pi answers at ${origin}.`);
+  if (found !== office) return new Response(null, { status: UNAUTHORIZED });
+
+  return fetchAs(token, path, { ...options, origin });
 }
 
-/** Sends a request with the key of a secret, or without any. */
-export async function fetchAs(
-  secret: string | undefined,
+function fetchAs(
+  token: string | undefined,
   path: string,
-  { method, body, origin = "", accept, signal }: RequestOptions,
+  { method = "GET", body, origin = "", accept, ifMatch, signal }: RequestOptions,
 ): Promise<Response> {
-  const ending = signal ? { signal } : {};
-  const headers = new Headers(body === undefined ? {} : { "content-type": "application/json" });
+  const headers = new Headers();
+  if (body !== undefined) headers.set("content-type", "application/json");
   if (accept !== undefined) headers.set("accept", accept);
-  if (secret !== undefined) {
-    const request = { method, target: path, body: body ?? "" };
-    const access = piFetch(origin + ACCESS_PATH, ending);
-    headers.set("authorization", `Bearer ${await bearer(secret, access, request)}`);
-  }
-  return piFetch(origin + path, { method, headers, body: body ?? null, ...ending });
+  if (ifMatch !== undefined) headers.set("if-match", ifMatch);
+  if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
+
+  const text = body === undefined ? null : JSON.stringify(body);
+  return piFetch(origin + path, { method, headers, body: text, ...(signal && { signal }) });
 }
 
 /**
@@ -178,54 +162,23 @@ export async function fetchAs(
  */
 export async function fetchWithCookie(path: string): Promise<WriteResult> {
   if (apiUrl(path) !== path) {
-    const request = resultOf(
-      fetchAs(ownKey.value?.secret, path, { method: "GET", origin: location.origin }),
-    );
+    const request = resultOf(apiFetch(path, { origin: location.origin }));
     const late = new Promise<undefined>((resolve) => setTimeout(resolve, OWN_ADDRESS_MS_MAX));
     const result = await Promise.race([request, late]);
     if (result?.ok) return result;
   }
-  return resultOf(signedFetch(path));
+  return resultOf(apiFetch(path));
 }
 
-/** The subprotocols that prove a key to the live socket of the Pi at `origin`. */
-export async function liveProtocols(secret: string, origin: string, target: string) {
-  const proof = await bearer(secret, fetch(origin + ACCESS_PATH), {
-    method: "GET",
-    target,
-    body: "",
-  });
-  return ["watercooler.v1", `bearer.${proof}`];
-}
-
-async function bearer(
-  secret: string,
-  access: Promise<Response>,
-  request: { readonly method: string; readonly target: string; readonly body: string },
-): Promise<string> {
-  const [{ bearerFor }, key, { challenge }] = await Promise.all([
-    import("#api/client/bearer"),
-    keyOf(secret),
-    access.then((reply): Promise<AccessDocument> => reply.json()),
-  ]);
-  // The Pi refuses a link that was cut off like any other that it does not know.
-  return key === undefined ? "incomplete" : bearerFor(key, challenge, request);
-}
-
-async function keyOf(secret: string) {
-  return (await import("#api/client/keys")).keyOfSecret(secret);
-}
-
-function optionsOf(method: RequestOptions["method"], body: unknown): RequestOptions {
-  return { method, ...(body !== undefined && { body: JSON.stringify(body) }) };
-}
-
-export async function resultOf(request: Promise<Response>): Promise<WriteResult> {
+/** Reads a reply. A request that failed has the status `NO_ANSWER`. */
+export async function resultOf<T = unknown>(request: Promise<Response>): Promise<WriteResult<T>> {
   try {
     const reply = await request;
     const text = await reply.text();
     const document: unknown = text === "" ? undefined : JSON.parse(text);
-    if (reply.ok) return { ok: true, document };
+    const etag = reply.headers.get("etag");
+    if (reply.ok) return { ok: true, document: document as T, ...(etag !== null && { etag }) };
+
     const { detail = "", errors } = (document ?? {}) as Partial<ProblemDocument>;
     return { ok: false, status: reply.status, detail, ...(errors && { errors }) };
   } catch {
@@ -236,16 +189,17 @@ export async function resultOf(request: Promise<Response>): Promise<WriteResult>
 /** The message to show after a refused write. */
 export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
   if (failed.status === NO_ANSWER) return t("noAnswer");
+  if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
   return needsMore(failed) && !isSignedIn() ? t("signInFirst") : failed.detail;
 }
 
 /** The document of a reply. Undefined if the Pi refused the request or did not answer. */
 export async function documentOf<T>(request: Promise<Response>): Promise<T | undefined> {
-  const result = await resultOf(request);
-  return result.ok ? (result.document as T) : undefined;
+  const result = await resultOf<T>(request);
+  return result.ok ? result.document : undefined;
 }
 
-/** The document at a path, as this page's key may see it. */
+/** The document at a path, as this page may see it. */
 export function fetchDocument<T>(path: string): Promise<T | undefined> {
-  return documentOf(signedFetch(path));
+  return documentOf(apiFetch(path));
 }

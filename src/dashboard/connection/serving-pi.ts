@@ -1,9 +1,13 @@
 // The page belongs to the office: its requests go to whichever Pi sends the live data.
+import type { AccessDocument } from "#office/access/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { cacheFiles, listPageFiles } from "../browser/page-files.ts";
 import type { LiveSnapshot } from "./live-messages.ts";
 import type { LiveOffice } from "./office.ts";
 
+export const ACCESS_PATH = "/v1/access";
+/** An address is asked for its office again after this time, in case the browser has slept. */
+const OFFICE_KNOWN_MS = 30_000;
 /** The page's other files are fetched this long after the first data is shown. */
 const KEEP_FILES_AFTER_MS = 1_000;
 const LOOPBACK = /\/\/(?:localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
@@ -12,6 +16,14 @@ const LOOPBACK = /\/\/(?:localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
 let servingOrigin = "";
 let requests = new AbortController();
 let hasAllFiles = false;
+/** For each origin that a Pi has had: whether the latest data showed a running Pi there. */
+const aliveOrigins = new Map<string, boolean>();
+const offices = new Map<string, { askedMs: number; office: Promise<string | undefined> }>();
+
+/** The origin of the Pi that gets the page's requests. */
+export function askedOrigin(): string {
+  return servingOrigin || location.origin;
+}
 
 /** The URL of a path of the API at the Pi that sends the live data. A whole URL stays. */
 export function apiUrl(path: string): string {
@@ -27,6 +39,45 @@ export function piFetch(path: string, init: RequestInit = {}): Promise<Response>
 export function abortRequests(): void {
   requests.abort();
   requests = new AbortController();
+}
+
+/**
+ * Remembers at which addresses the latest data shows running Pis. Data from the address of a dead
+ * Pi is ignored, because anybody on the network may have taken that address.
+ */
+export function noteAlivePis({ nodes, self }: LiveOffice): void {
+  if (!wasAlive(askedOrigin())) return;
+
+  for (const origin of aliveOrigins.keys()) aliveOrigins.set(origin, false);
+
+  for (const { id, state, api } of nodes.values()) {
+    const isAlive = state === "alive" || id === self.id;
+    for (const origin of api) aliveOrigins.set(origin, isAlive || !!aliveOrigins.get(origin));
+  }
+}
+
+/** Whether a Pi was last seen alive at an origin. The page's own may be a name or a proxy. */
+export function wasAlive(origin: string): boolean {
+  return aliveOrigins.get(origin) ?? origin === location.origin;
+}
+
+/** The id of the office at an origin, asked without a token. Undefined if no Pi answers there. */
+export function officeAt(origin: string): Promise<string | undefined> {
+  const known = offices.get(origin);
+  if (known && Date.now() - known.askedMs < OFFICE_KNOWN_MS) return known.office;
+
+  const office = piFetch(origin + ACCESS_PATH)
+    .then((reply): Promise<Partial<AccessDocument>> => reply.json())
+    .then((access) => access.office)
+    .catch(() => undefined);
+  offices.set(origin, { askedMs: Date.now(), office });
+  void office.then((id) => id === undefined && offices.delete(origin));
+  return office;
+}
+
+/** Makes `officeAt` ask again. A question to a Pi without power stays open for minutes. */
+export function forgetOffices(): void {
+  offices.clear();
 }
 
 /** Sends all later requests to the Pi that has sent this snapshot from `origin`. */
@@ -59,11 +110,11 @@ export function originsToTry(office: LiveOffice | undefined): readonly string[] 
     .flatMap(({ pi }) => originOf(pi) ?? []);
 }
 
-/** A Pi's address with the page's protocol. Other Pis write it, so it must be a plain origin. */
+/** A Pi's address with the page's protocol. Undefined if it has none. */
 export function originOf({ api }: NodeDocument): string | undefined {
   // A page on loopback may come through an ssh tunnel. Outside it, a stranger could answer.
   const urls = LOOPBACK.test(location.origin) ? api.filter((url) => LOOPBACK.test(url)) : api;
-  return urls.find((url) => /^(https?:)\/\/[\w.:[\]-]+$/.exec(url)?.[1] === location.protocol);
+  return urls.find((url) => url.startsWith(`${location.protocol}//`));
 }
 
 /** Puts the parts of the page that are loaded on demand into the browser's cache. */

@@ -2,13 +2,13 @@ import type { AccessDocument } from "#office/access/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
 import { readStored, store } from "../browser/storage.ts";
 import { floorOfRoom } from "../texts/format.ts";
-import { forgetLink, ownKey, refusedKey } from "./own-key.ts";
-import { ACCESS_PATH, documentOf, fetchDocument } from "./requests.ts";
-import { piFetch } from "./serving-pi.ts";
+import { credential } from "./credential.ts";
+import { documentOf, fetchDocument } from "./requests.ts";
+import { ACCESS_PATH, piFetch } from "./serving-pi.ts";
 
 /** The person at this page, and who else may do what in the office. */
 export interface User extends AccessDocument {
-  /** The person's rights without a key. */
+  /** The person's rights without a session or token. */
   readonly visitor: AccessDocument["you"];
 }
 
@@ -22,27 +22,25 @@ const FIRST_STEPS_STORAGE = "watercooler.first-steps";
 const current = new Shared<User | undefined>(undefined);
 let newest = 0;
 
-/** Whether this browser shows the first steps. It is stored, because a reload signs out. */
+/** Whether this browser shows the first steps. They stay until they are done or hidden. */
 export const showsFirstSteps = new Shared(readStored(FIRST_STEPS_STORAGE) === true);
 showsFirstSteps.listen((isShown) => store(FIRST_STEPS_STORAGE, isShown || undefined));
 
 /** Asks until the Pi answers: a browser that has just changed its network loses requests. */
 export async function refreshUser(): Promise<void> {
   const attempt = ++newest;
-  const [open, signed] = await Promise.all([
-    documentOf<AccessDocument>(piFetch(ACCESS_PATH)),
-    ownKey.value && fetchDocument<AccessDocument>(ACCESS_PATH),
+  const asVisitor = documentOf<AccessDocument>(piFetch(ACCESS_PATH));
+  const [open, access] = await Promise.all([
+    asVisitor,
+    credential.value ? fetchDocument<AccessDocument>(ACCESS_PATH) : asVisitor,
   ]);
-  const access = ownKey.value === undefined ? open : signed;
   if (attempt !== newest) return;
-  // A link for scripts would hide what a visitor may see.
-  if (access?.you.role === "push") return forgetLink();
-  if (access?.you.kind === "link" && refusedKey.value === "link") refusedKey.set(undefined);
+
   if (open && access) current.set({ ...access, visitor: open.you });
   else setTimeout(() => attempt === newest && refreshUser(), RETRY_MS);
 }
 
-ownKey.listen(refreshUser);
+credential.listen(refreshUser);
 document.addEventListener("visibilitychange", () => {
   if (document.visibilityState === "visible") void refreshUser();
 });
@@ -56,8 +54,8 @@ export function useUser(): User | undefined {
 export function may(user: User | undefined, right: Right, room?: string): boolean {
   if (user === undefined) return false;
   const { you, visitor } = user;
-  if (you.role === "administrator" || (right === "use" && visitor.role === "use")) return true;
-  if (right === "administer" || you.kind !== "link" || you.role !== "use") return false;
+  if (you.role === "admin" || (right === "use" && visitor.role === "use")) return true;
+  if (right === "administer" || you.kind !== "token" || you.role !== "use") return false;
   if (room === undefined) return true;
   return (you.room ?? room) === room && (you.floor === null || you.floor === floorOfRoom(room));
 }

@@ -2,13 +2,12 @@ import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import { OUTPUT_KINDS } from "#base/readings/output";
-import { parseDuration } from "#base/time/duration";
-import { outputPath, switchChange } from "#office/control/changes";
-import type { OutputDocument, ReceiptDocument, SwitchableDocument } from "#office/control/schemas";
+import type { OutputDocument, ReceiptDocument } from "#office/control/schemas";
+import { outputPath } from "#office/control/shared/output-path";
 import { explainReason } from "#office/control/shared/output-reason";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
+import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { may, useUser } from "../connection/user.ts";
 import { HowToGetPermission } from "../forms/allowed.tsx";
@@ -92,14 +91,8 @@ interface Wanted {
 }
 
 /** Switches an output by hand, or makes it automatic again. The result has the output. */
-async function sendSwitch({ room, output, state, for: span = "" }: Wanted): Promise<WriteResult> {
-  const path = outputPath(room, output);
-  const before = await send("GET", path);
-  if (!before.ok) return before;
-  const wish = { state, forMs: parseDuration(span) };
-  const { ticket } = before.document as SwitchableDocument;
-  const stored = await change([switchChange({ room, output, ticket }, wish)]);
-  return stored.ok ? send("GET", path) : stored;
+function sendSwitch({ room, output, ...wish }: Wanted): Promise<WriteResult<OutputDocument>> {
+  return send("PUT", outputPath(room, output), wish);
 }
 
 /** Carries out a typed command, such as "turn the AC on". Returns a sentence about the result. */
@@ -107,7 +100,7 @@ export async function switchNow(wanted: Wanted, locale: Locale): Promise<string>
   const { t } = locale;
   const result = await sendSwitch(wanted);
   if (!result.ok) return errorText(result, t);
-  const output = result.document as OutputDocument;
+  const output = result.document;
   const state = outputLabel(output, t);
   return `${roomName(output.room)}, ${output.name}: ${state}. ${reasonOf(output, locale)}`;
 }

@@ -1,9 +1,7 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { itemName } from "#base/settings/values";
 import type { OutputDocument, RuleTrialDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { ruleChange } from "#office/settings/changes";
-import { change, errorText, send } from "../connection/requests.ts";
+import { errorText, send } from "../connection/requests.ts";
 import { SecondaryButton, Select, submitting } from "../parts/controls.tsx";
 import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 
@@ -58,7 +56,7 @@ export function RuleTrial({ room, outputs }: Props) {
     if (!result.ok) setMessage(errorText(result, t));
   };
   const useIt = async () => {
-    const result = await change([ruleChange(itemName(Date.now(), Math.random()), rule)]);
+    const result = await send("POST", "/v1/rules", rule);
     setMessage(result.ok ? t("ruleUsed") : errorText(result, t));
   };
   return (

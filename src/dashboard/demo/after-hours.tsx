@@ -2,7 +2,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { useTexts } from "../texts/locale.ts";
 import { useIsDemo } from "./use-is-demo.ts";
 
-/** Tells a visitor why the demo's office is empty, and what she can try. Real Pis show nothing. */
+/** Tells a visitor why the demo's office is empty, and what they can try. Real Pis show nothing. */
 export function AfterHours({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("common");
   const isDemo = useIsDemo();

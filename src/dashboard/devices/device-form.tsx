@@ -1,25 +1,23 @@
 import "../forms/settings-form.css";
-import type { TFunction } from "i18next";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { patchBetween, type Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
-import { deviceChange, newDeviceId, passwordChange } from "#office/devices/changes";
-import type { DeviceSettings, PlatformDocument } from "#office/devices/schemas";
+import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { failure, withEdits } from "../connection/requests.ts";
+import { failure, send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Form } from "../forms/forms.tsx";
+import { patchLatest } from "../forms/patch-latest.ts";
 import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { PinChoice } from "./pin-choice.tsx";
-import { placed } from "./room-choice.tsx";
-import { type AllSettings, confirmSettings, SETTINGS_PATH } from "./use-devices.ts";
+import { roomOfName } from "./room-choice.tsx";
 
 /** These are shown at once, like the required settings. */
 const USUAL =
@@ -43,8 +41,7 @@ interface Props {
 }
 
 /** Adds a device or changes its settings. The fields follow from the schema of its platform. */
-export function DeviceForm(props: Props) {
-  const { office, id, settings, room } = props;
+export function DeviceForm({ office, id, settings, room }: Props) {
   const tAddDevice = useTexts("add-device");
   const t = useTexts("devices");
   const locale = useLocale();
@@ -57,7 +54,12 @@ export function DeviceForm(props: Props) {
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
-  const values = { ...settings, ...edits };
+  // The stored settings that the user has seen. They follow the Pi only until the first edit.
+  const [seen, setSeen] = useState(settings);
+  useEffect(() => {
+    if (Object.keys(edits).length === 0) setSeen(settings);
+  }, [JSON.stringify(settings)]);
+  const values: Values = { ...seen, password: settings.password, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
   if (platform === undefined) return <p class="muted">{common.t("loading")}</p>;
 
@@ -73,7 +75,7 @@ export function DeviceForm(props: Props) {
     pi: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
     ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
     ...own.properties,
-    ...((own.properties?.username || hasKey) && { password: {} }),
+    ...((own.properties?.username || own.properties?.on_url || hasKey) && { password: {} }),
   };
   const required = ["platform", "pi", "name", ...(own.required ?? [])];
   const pathOf = (name: string) => `${platform.name}.${name}`;
@@ -121,8 +123,31 @@ export function DeviceForm(props: Props) {
       />
     );
   };
+  const update = async () => {
+    const { password, ...changed } = edits;
+    const patch = {
+      ...patchBetween(seen, { ...seen, ...changed }, 1),
+      ...("password" in edits && { password: password || null }),
+    };
+    // The fields of this form depend on each other, but not on the name, room or calibration.
+    const differsFrom = (latest: Values) =>
+      Object.keys(patchBetween(seen, latest) ?? {}).some(
+        (name) => name in fields && name !== "password",
+      );
+
+    const result = await patchLatest<DeviceDetailsDocument>(`/v1/devices/${id}`, (latest) => {
+      const stored = latest.settings ?? seen;
+      setSeen(stored);
+      return differsFrom(stored) ? undefined : patch;
+    });
+    if (result.ok) {
+      setSeen(result.document.settings ?? seen);
+      setEdits({});
+    }
+    return result;
+  };
   const submit = async () => {
-    const result = await save(props, edits, t);
+    const result = await (id === undefined ? add(values, office) : update());
     if (result.ok) return result;
     const mistake = result.errors?.find(({ place }) => place[0] === "device");
     const name = mistake?.place[2] ?? "";
@@ -155,26 +180,12 @@ export function DeviceForm(props: Props) {
   );
 }
 
-/** Stores what the person has changed, and opens the page of the device. */
-function save({ office, id, settings }: Props, edits: Values, t: TFunction<"devices">) {
-  const { place, password, ...changed } = edits as Values & { place?: string; password?: string };
-  const { room, changes = [] } = place?.trim() ? placed(place.trim(), office) : {};
-  return withEdits(async (session, client) => {
-    const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
-    const key = id ?? newDeviceId(String(edits.name), [...Object.keys(all), "new"]);
-    const old = id === undefined ? undefined : await client.deviceToEdit(session, id, all[id]);
-    const next = { ...(old?.value ?? { ...settings, room }), ...changed };
-    const { password: _, ...shown } = settings;
-    if (old && (old.isDoubtful || patchBetween(shown, old.value))) confirmSettings(next, t);
+/** Adds a device, and opens its page. */
+async function add({ place = "", password, ...settings }: Values, office: LiveOffice) {
+  const room = roomOfName(String(place).trim(), office) || undefined;
+  const device = { ...settings, room, password: password || undefined };
 
-    // Settings such as bounds get a new version, so that no edit of an old row ties with them.
-    const basis = old && { builtOn: old.builtOn, isShown: true };
-    const secret = "password" in edits ? [passwordChange(key, password || undefined)] : [];
-    await client.change(session, [
-      ...changes,
-      ...secret,
-      { ...deviceChange(key, next as DeviceSettings), ...basis },
-    ]);
-    location.hash = deviceHref(key);
-  });
+  const result = await send<DeviceDetailsDocument>("POST", "/v1/devices", device);
+  if (result.ok) location.hash = deviceHref(result.document.id);
+  return result;
 }

@@ -12,7 +12,7 @@ interface DeviceKind {
   readonly ifNotFound?: readonly Way[];
 }
 
-/** The things that a person can have in her hand, and how each is connected. */
+/** The things that people want to add, and how each is connected. */
 export const DEVICE_KINDS: Readonly<Record<keyof Catalogues["add-device"]["kinds"], DeviceKind>> = {
   thermometer: {
     icon: "thermometer",

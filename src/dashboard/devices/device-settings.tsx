@@ -2,14 +2,13 @@ import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isRoomKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
-import { calibrated, removalChanges, withChannel } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
-import { sensorChoice } from "#office/rooms/changes";
+import { calibrated, withChannel } from "#office/devices/shared/calibration";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer, change } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
 import { Folded, type Option, Select } from "../parts/controls.tsx";
@@ -17,8 +16,8 @@ import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
-import { placed, RoomChoice } from "./room-choice.tsx";
-import { type AllSettings, SETTINGS_PATH, useChangeDevice } from "./use-devices.ts";
+import { RoomChoice, roomOfName } from "./room-choice.tsx";
+import { type AllSettings, editDevice, SETTINGS_PATH } from "./use-devices.ts";
 
 /** How often to load the values of the sensors to compare with. */
 const REFERENCES_MS = 10_000;
@@ -33,20 +32,16 @@ export function DeviceActions({
   device,
   readings,
 }: Props & { readings: readonly ReadingDocument[] }) {
-  const changeDevice = useChangeDevice();
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const { id } = device;
   const settings = useDocument<AllSettings>(SETTINGS_PATH)?.[id];
   const choices = useDocument<Record<string, string>>("/v1/chosen-sensors");
-  const rename = ({ name = "" }: Fields) =>
-    changeDevice(id, (old) => ({ ...old, name: name.trim() }));
-  const move = ({ room: typed = "" }: Fields) => {
-    const { room, changes } = placed(typed, office);
-    return changeDevice(id, (old) => ({ ...old, room }), { before: changes });
-  };
+  const path = `/v1/devices/${id}`;
+  const rename = ({ name = "" }: Fields) => send("PATCH", path, { name: name.trim() });
+  const move = ({ room = "" }: Fields) => send("PATCH", path, { room: roomOfName(room, office) });
   const remove = async () => {
-    const result = await change(removalChanges(id));
+    const result = await send("DELETE", path);
     if (result.ok) location.hash = "#/devices";
     return result;
   };
@@ -120,11 +115,10 @@ interface ChannelFormProps {
 
 /** Chooses which of a device's values of one kind counts. */
 function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
-  const changeDevice = useChangeDevice();
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const others = names.filter((name) => name !== used).map((name): Option => [name, name]);
-  const choose = ({ name = "" }: Fields) => changeDevice(id, (old) => withChannel(old, kind, name));
+  const choose = ({ name = "" }: Fields) => editDevice(id, (old) => withChannel(old, kind, name));
   return (
     <Folded
       title={t(used === null ? "chooseChannel" : "channelOf", {
@@ -148,7 +142,6 @@ interface ChannelProps {
 
 /** Calibrates one value of a device, or makes it the only one that counts for its room. */
 function Channel({ reading, offset, isChosen }: ChannelProps) {
-  const changeDevice = useChangeDevice();
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("devices");
@@ -156,14 +149,10 @@ function Channel({ reading, offset, isChosen }: ChannelProps) {
   const title = channelTitle(reading, tCommon);
   const shown = format.toUserUnit(kind, offset ?? 0) - format.toUserUnit(kind, 0);
   const amount = `${shown > 0 ? "+" : ""}${format.mean(kind, shown)}`;
-  const reset = () =>
-    changeDevice(id, (old) => {
-      const { [channel]: _, ...offsets } = old.offsets ?? {};
-      return { ...old, offsets };
-    });
-  const choice = sensorChoice(room, kind, isChosen ? undefined : sensorOf(reading));
-  // Only an adopted device can be chosen.
-  const choose = () => changeDevice(id, (old) => old, { after: [choice] });
+  const reset = () => send("PATCH", `/v1/devices/${id}`, { offsets: { [channel]: null } });
+  const choicePath = `/v1/chosen-sensors/${room}/${kind}`;
+  const choose = () =>
+    isChosen ? send("DELETE", choicePath) : send("PUT", choicePath, { sensor: sensorOf(reading) });
   const notes = [
     offset && t("correctedBy", { offset: amount }),
     isChosen && t("countsAlone"),
@@ -187,7 +176,6 @@ function sensorOf({ device, channel }: ReadingDocument): string {
 }
 
 function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
-  const changeDevice = useChangeDevice();
   const locale = useLocale();
   const { format } = locale;
   const t = useTexts("devices");
@@ -207,7 +195,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const calibrate = ({ typed }: Fields) => {
     const number = kind === "temperature" ? format.toCelsius(Number(typed)) : Number(typed);
     const values = { shown: Number(reading.value), reference: Number(other?.value ?? number) };
-    return changeDevice(id, (old) => calibrated(old, channel, values));
+    return editDevice(id, (old) => calibrated(old, channel, values));
   };
   return (
     <Form button={t("calibrate")} submit={calibrate}>
@@ -227,17 +215,18 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   );
 }
 
-/** Makes a link that may send readings, and shows a command with its secret. */
+/** Creates an API token that may send readings, and shows a command with its secret. */
 function PushCommand({ office, device }: Props) {
   const t = useTexts("devices");
   const tAccess = useTexts("access");
   const [secret, setSecret] = useState("");
   const origin = lastingUrl(location.origin, office.self.office_url);
-  const create = () =>
-    administer(async (session, client) => {
-      const link = { name: device.name, role: "push", endsMs: null } as const;
-      setSecret((await client.makeLink(session, link)).secret);
-    });
+  const create = async () => {
+    const token = { name: device.name, role: "push" };
+    const result = await send<{ token: string }>("POST", "/v1/tokens", token);
+    if (result.ok) setSecret(result.document.token);
+    return result;
+  };
   const body = JSON.stringify({ sensor: device.id, kind: "temperature", value: 21.5 });
   const command =
     `curl ${origin}/v1/readings -H 'Authorization: Bearer ${secret}' ` +
@@ -246,7 +235,7 @@ function PushCommand({ office, device }: Props) {
     <Folded title={t("push")}>
       <p>{secret === "" ? t("pushHelp") : tAccess("shownOnce")}</p>
       {secret === "" ? (
-        <Form button={tAccess("createLink")} submit={create} />
+        <Form button={tAccess("createToken")} submit={create} />
       ) : (
         <Copyable text={command} />
       )}

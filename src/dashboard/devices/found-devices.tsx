@@ -3,11 +3,11 @@ import { useMemo, useRef, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
 import { OUTPUT_KINDS } from "#base/readings/output";
-import { deviceChange, passwordChange } from "#office/devices/changes";
+import { roomKey } from "#base/text/room-name";
 import type { DeviceSettings, FoundDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { withEdits } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
@@ -16,7 +16,7 @@ import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { piName, signalText, valuesText } from "./device-list.tsx";
-import { placed, RoomChoice } from "./room-choice.tsx";
+import { RoomChoice, roomOfName } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
 
 /** More new devices would hide the ones in use. */
@@ -125,24 +125,26 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
   // Another Pi may become the nearest, but the buttons must stay where they are.
   const [proposed] = useState(chosen ?? office.nodes.get(found.pi)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((one) => one.kind === kind);
-  const adopt = ({ room: typed = "", password, ...answers }: Fields) =>
-    withEdits(async (session, client) => {
-      const { room, changes } = placed(typed, office);
-      const all = (await session.send("GET", SETTINGS_PATH)) as AllSettings;
-      const { value, builtOn } = await client.deviceToAdopt(session, { ...found, settings });
-      const use = answers.mounted_on ?? answers.kind ?? settings.kind;
-      const noun =
-        climateNoun(settings, t) ??
-        optionalText(t, "nouns", String(use ?? NAMING_KINDS.find(measures)));
-      const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
-      const name = noun && isTechnical ? numbered(noun, room, all) : settings.name;
-      await client.change(session, [
-        ...changes,
-        ...(password ? [passwordChange(found.id, password)] : []),
-        { ...deviceChange(found.id, { ...value, ...answers, name, room }), builtOn },
-      ]);
-      location.hash = deviceHref(found.id);
-    });
+  const adopt = async ({ room: typed = "", ...answers }: Fields) => {
+    const all = await send<AllSettings>("GET", SETTINGS_PATH);
+    if (!all.ok) return all;
+
+    const room = roomOfName(typed, office);
+    const use = answers.mounted_on ?? answers.kind ?? settings.kind;
+    const noun =
+      climateNoun(settings, t) ??
+      optionalText(t, "nouns", String(use ?? NAMING_KINDS.find(measures)));
+    const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
+    const name = noun && isTechnical ? numbered(noun, roomKey(room), all.document) : settings.name;
+    const device = { ...settings, ...answers, name, room };
+
+    // A thermometer that was moved to another Pi keeps its id. All other devices are new.
+    const result = await (settings.platform === "w1"
+      ? send("PUT", `/v1/devices/${found.id}`, device)
+      : send("POST", "/v1/devices", { ...device, device_id: found.id }));
+    if (result.ok) location.hash = deviceHref(found.id);
+    return result;
+  };
   const kinds = OUTPUT_KINDS.map(
     (kind) => [kind, kind === "switch" ? t("otherKind") : tCommon(`outputs.${kind}`)] as const,
   );
@@ -169,7 +171,6 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
         </label>
       )}
       <RoomChoice office={office} proposed={proposed} />
-      <small class="muted">{settingsText(found.id, settings)}</small>
     </Form>
   );
 }
@@ -178,13 +179,6 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
 function climateNoun(settings: DeviceSettings | null, t: TFunction<"devices">) {
   if (settings?.kind === "heating") return t("platforms.mqtt_valve");
   return settings?.kind === "cooling" ? t("platforms.mqtt_climate") : undefined;
-}
-
-/** Nobody has signed the settings of a find, so the person sees them. Its Pi is shown above. */
-function settingsText(id: string, { pi: _, ...settings }: DeviceSettings): string {
-  const text = (value: unknown) => (typeof value === "string" ? value : JSON.stringify(value));
-  const fields = Object.entries(settings).map(([name, value]) => `${name}: ${text(value)}`);
-  return [id, ...fields].join(" · ");
 }
 
 /** "Thermometer", or "Thermometer 2" if the room has one already. */

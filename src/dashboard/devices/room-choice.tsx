@@ -1,6 +1,5 @@
 import { useRef, useState } from "preact/hooks";
-import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
-import { newRoomChanges } from "#office/rooms/changes";
+import { ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
@@ -8,10 +7,9 @@ import { useTexts } from "../texts/locale.ts";
 /** More buttons would fill a phone's screen. The other rooms are typed. */
 const BUTTONS_MAX = 12;
 
-/** The key of the room with this name, and the changes that a new room needs. */
-export function placed(name: string, { rooms }: LiveOffice) {
-  const room = [...rooms.keys()].find((key) => roomName(key) === name) ?? roomKey(name);
-  return { room, changes: rooms.has(room) ? [] : newRoomChanges(name) };
+/** The key of the room with this name. An unknown name is returned as it is: the Pi adds it. */
+export function roomOfName(name: string, { rooms }: LiveOffice): string {
+  return [...rooms.keys()].find((key) => roomName(key) === name) ?? name;
 }
 
 /** Suggestions for a field whose `list` is this `id`. */

@@ -1,17 +1,17 @@
-import type { TFunction } from "i18next";
 import { useMemo } from "preact/hooks";
-import type { Change } from "#base/change";
 import { groupBy } from "#base/group-by";
 import { KIND_NAMES } from "#base/readings/kind";
-import type { Values } from "#base/settings/values";
-import { visibleJson } from "#base/text/visible-text";
-import { deviceChange } from "#office/devices/changes";
-import type { DeviceDocument, DeviceSettings } from "#office/devices/schemas";
+import { patchBetween } from "#base/settings/values";
+import type {
+  DeviceDetailsDocument,
+  DeviceDocument,
+  DeviceSettings,
+} from "#office/devices/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import { withEdits } from "../connection/requests.ts";
+import type { WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { useTexts } from "../texts/locale.ts";
+import { patchLatest } from "../forms/patch-latest.ts";
 
 /** Short, because people watch the values while they connect a sensor. */
 export const REFRESH_MS = 2_000;
@@ -36,27 +36,13 @@ function byKind(left: ReadingDocument, right: ReadingDocument): number {
   return order || (left.channel < right.channel ? -1 : 1);
 }
 
-/** Shows settings that the person has not entered or seen. Throws unless she accepts them. */
-export function confirmSettings(settings: Values, t: TFunction<"devices">): void {
-  const lines = Object.entries(settings).map(([key, value]) => `${key}: ${visibleJson(value, 0)}`);
-  if (!confirm([t("confirmSettings"), ...lines].join("\n"))) throw new Error(t("notSaved"));
-}
-
-/** A function that edits the newest settings of a device, and signs them together with `others`. */
-export function useChangeDevice() {
-  const t = useTexts("devices");
-  return (
-    id: string,
-    edit: (settings: DeviceSettings) => DeviceSettings,
-    others: { readonly before?: readonly Change[]; readonly after?: readonly Change[] } = {},
-  ) =>
-    withEdits(async (session, client) => {
-      const listed = ((await session.send("GET", SETTINGS_PATH)) as AllSettings)[id];
-      const { value, builtOn, isDoubtful } = await client.deviceToEdit(session, id, listed);
-      const next = edit(value);
-      if (isDoubtful) confirmSettings(next, t);
-
-      const change = { ...deviceChange(id, next), builtOn };
-      await client.change(session, [...(others.before ?? []), change, ...(others.after ?? [])]);
-    });
+/** Applies an edit to the latest settings of a device, so that other people's changes are kept. */
+export function editDevice(
+  id: string,
+  edit: (settings: DeviceSettings) => DeviceSettings,
+): Promise<WriteResult> {
+  return patchLatest<DeviceDetailsDocument>(
+    `/v1/devices/${id}`,
+    ({ settings }) => settings && (patchBetween(settings, edit(settings)) ?? {}),
+  );
 }

@@ -1,11 +1,11 @@
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { floorKey } from "#office/rooms/shared/floor-key";
 import type { Received } from "../connection/office.ts";
 import { type Option, Select, SmallButton } from "../parts/controls.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
-import { floorKey } from "./floor-key.ts";
 
 /** The buttons for floors fit into one line of a phone up to this many letters. */
 const BUTTON_LETTERS_MAX = 32;

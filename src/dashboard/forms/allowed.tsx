@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { askToSignIn } from "../connection/own-key.ts";
+import { askToSignIn } from "../connection/credential.ts";
 import { may, type Right, useUser } from "../connection/user.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";

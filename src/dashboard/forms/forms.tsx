@@ -1,4 +1,4 @@
-// The parts that the forms of access share.
+// The parts that forms share.
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -25,30 +25,28 @@ interface FormProps {
   readonly question?: string;
   /** Makes the button a small one. */
   readonly isMinor?: boolean;
-  /** `onProgress` takes numbers from 0 to 1. */
-  submit(fields: Fields, onProgress: (done: number) => void): Promise<WriteResult>;
+  submit(fields: Fields): Promise<WriteResult>;
   /** Shown after success, for a form that stays. */
   readonly success?: string;
   readonly cancel?: () => void;
   readonly children?: ComponentChildren;
 }
 
-/** A form that shows its progress and its error, and keeps what was typed. */
+/** A form that shows that it is busy, shows its error, and keeps what was typed. */
 export function Form(props: FormProps) {
   const { button, question, isMinor, submit, success, cancel, children } = props;
   const t = useTexts("common");
-  const [progress, setProgress] = useState<number>();
+  const [isBusy, setBusy] = useState(false);
   // Empty after success.
   const [error, setError] = useState<string>();
   const run = async (event: Event & { readonly currentTarget: HTMLFormElement }) => {
     event.preventDefault();
-    if (progress !== undefined || (question !== undefined && !confirm(question))) return;
+    if (isBusy || (question !== undefined && !confirm(question))) return;
     setError(undefined);
-    setProgress(0);
+    setBusy(true);
     const fields = Object.fromEntries(new FormData(event.currentTarget)) as Fields;
-    const onProgress = (done: number) => setProgress(Math.round(done * 50) / 50);
-    const result = await submit(fields, onProgress).catch(() => undefined);
-    setProgress(undefined);
+    const result = await submit(fields).catch(() => undefined);
+    setBusy(false);
     setError(result?.ok ? "" : result ? errorText(result, t) : t("noAnswer"));
     if (result?.ok) await refreshUser();
   };
@@ -60,13 +58,12 @@ export function Form(props: FormProps) {
         <button
           type="submit"
           class={question || isMinor ? "secondary small" : undefined}
-          aria-busy={progress !== undefined}
+          aria-busy={isBusy}
         >
           {button}
         </button>
         {cancel && <SecondaryButton onClick={cancel}>{t("close")}</SecondaryButton>}
         {error === "" && success && <span role="status">{success}</span>}
-        {Boolean(progress) && <progress value={progress} aria-label={t("loading")} />}
       </p>
     </form>
   );

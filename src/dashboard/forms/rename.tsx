@@ -16,13 +16,11 @@ interface Props {
   /** The text of the button. Default: "Rename". */
   readonly title?: string;
   readonly fields: readonly Field[];
-  /** It is shown in the open form. */
-  readonly note?: string;
   save(changed: Readonly<Record<string, string>>): Promise<WriteResult>;
 }
 
 /** A button that opens a form with these fields. */
-export function Rename({ title, fields, note, save }: Props) {
+export function Rename({ title, fields, save }: Props) {
   const t = useTexts("common");
   const [edited, setEdited] = useState<Readonly<Record<string, string>>>();
   const [error, setError] = useState("");
@@ -53,7 +51,6 @@ export function Rename({ title, fields, note, save }: Props) {
       ))}
       <button type="submit">{t("save")}</button>
       <SecondaryButton onClick={() => setEdited(undefined)}>{t("close")}</SecondaryButton>
-      {note && <span class="note">{note}</span>}
       {error !== "" && <span role="alert">{error}</span>}
     </form>
   );

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";
+import { apiFetch, errorText, resultOf, type WriteResult } from "../connection/requests.ts";
 import { RadioButtons, Select } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";
@@ -88,7 +88,7 @@ function useOfficeHistory(path: string): Answer | undefined {
     const { signal } = abort;
     const ask = async () => {
       if (signal.aborted) return;
-      const found = (await resultOf(signedFetch(path, { method: "GET", signal }))) as Answer;
+      const found = (await resultOf(apiFetch(path, { method: "GET", signal }))) as Answer;
       if (signal.aborted) return;
       setAnswer(found);
       setTimeout(ask, found.ok && found.document.complete ? REFRESH_MS : RETRY_MS);

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { errorText, resultOf, signedFetch } from "../connection/requests.ts";
+import { apiFetch, errorText, resultOf } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 
@@ -11,7 +11,7 @@ export function CsvButton({ path, name, text }: { path: string; name: string; te
   const save = async () => {
     setError("");
     setBusy(true);
-    const request = signedFetch(path, { method: "GET", accept: "text/csv" });
+    const request = apiFetch(path, { method: "GET", accept: "text/csv" });
     const file = await request
       .then((reply) => (reply.ok ? reply.blob() : undefined))
       .catch(() => undefined);

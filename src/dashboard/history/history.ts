@@ -1,6 +1,6 @@
 import type { HistoryDocument } from "#office/history/schemas";
 import { nodeNowMs, readTime } from "../browser/node-clock.ts";
-import { signedFetch } from "../connection/requests.ts";
+import { apiFetch } from "../connection/requests.ts";
 import type { ReadingKind } from "../texts/format.ts";
 
 /** Seconds since 1970, then average, lowest and highest value. Null means no data. */
@@ -89,7 +89,7 @@ async function fetchSeries(query: ChartQuery): Promise<HistoryAnswer> {
   const abort = new AbortController();
   const timer = setTimeout(() => abort.abort(), ANSWER_MS_MAX);
   try {
-    const reply = await signedFetch(historyHref(query), { method: "GET", signal: abort.signal });
+    const reply = await apiFetch(historyHref(query), { method: "GET", signal: abort.signal });
     readTime(reply);
     return reply.ok ? withGaps(await reply.json()) : "failed";
   } catch {

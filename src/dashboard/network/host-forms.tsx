@@ -1,12 +1,10 @@
 import { useId, useState } from "preact/hooks";
-import { labelChange } from "#office/network/changes";
 import { HOST_NAME_LENGTH_MAX, type HostDocument } from "#office/network/schemas";
-import { phoneChange } from "#office/people/changes";
-import { change, type WriteResult } from "../connection/requests.ts";
+import { send, type WriteResult } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { canHaveOwner, giveHost } from "../people/name-requests.tsx";
-import { knownName } from "../people/registration.ts";
+import { knownName, phonePath } from "../people/registration.ts";
 import { useTexts } from "../texts/locale.ts";
 
 interface Props {
@@ -32,7 +30,8 @@ export function HostForms({ host, people, close }: Props) {
   };
   const saveLabel = () => {
     const label = { name, ...(isWatched && person === undefined && { watched: true }) };
-    return closing(change([labelChange(mac, name.trim() === "" ? undefined : label)]));
+    const path = `/v1/network/${mac}`;
+    return closing(name.trim() === "" ? send("DELETE", path) : send("PUT", path, label));
   };
   const give = ({ owner = "" }) => closing(giveHost(mac, knownName(owner, people) ?? owner));
   return (
@@ -65,7 +64,7 @@ export function HostForms({ host, people, close }: Props) {
         <Form
           button={t("takeFrom", { name: person })}
           question={t("confirmTaking", { name: person })}
-          submit={() => closing(change([phoneChange(mac)]))}
+          submit={() => closing(send("DELETE", phonePath(person, mac)))}
         >
           <p class="muted">{t("belongsTo", { name: person })}</p>
         </Form>

@@ -6,10 +6,10 @@ import type { FindingDocument } from "#doctor/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { DeviceList } from "../devices/device-list.tsx";
-import { placed, RoomNames } from "../devices/room-choice.tsx";
+import { RoomNames, roomOfName } from "../devices/room-choice.tsx";
 import { Rename } from "../forms/rename.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -67,11 +67,11 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
 function RenamePi({ office, pi }: Props) {
   const t = useTexts("common");
   const lengthMax = NAME_LENGTH_MAX;
-  const save = ({ name = "", room = "" }) => {
-    const place = placed(room || roomName(pi.room), office);
-    const value = { name: name ? roomKey(name) : pi.name, room: place.room };
-    return change([...place.changes, { key: `pi/${pi.id}`, value }]);
-  };
+  const save = ({ name = "", room = "" }) =>
+    send("PATCH", `/v1/nodes/${pi.id}`, {
+      name: name ? roomKey(name) : pi.name,
+      room: room ? roomOfName(room, office) : pi.room,
+    });
   return (
     <>
       <Rename

@@ -1,15 +1,25 @@
 import { useState } from "preact/hooks";
+import type { AdministratorDocument, TokenDocument } from "#office/access/schemas";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
-import type { Dependants } from "#trust/members/changes";
-import type { MemberDocument, SignedEntryDocument } from "#trust/members/schemas";
-import { StayingPis } from "../access/staying-pis.tsx";
+import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
+import { Dialog } from "../access/dialog.tsx";
+import { MissingLists } from "../access/missing-lists.tsx";
+import { Checklist, type Row, useRows } from "../access/rows.tsx";
+import { useLists } from "../access/use-lists.ts";
 import { ADD_PI_HREF } from "../browser/route.ts";
+import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { administer, errorText } from "../connection/requests.ts";
-import { Select, submitting } from "../parts/controls.tsx";
+import { fetchDocument, send } from "../connection/requests.ts";
+import { useUser } from "../connection/user.ts";
+import { type Fields, Form } from "../forms/forms.tsx";
+import { RadioButtons, Select, submitting } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
+
+const NOT_FOUND = 404;
+
+type Lists = [AdministratorDocument[], TokenDocument[], JoinCodeDocument[], MemberDocument[]];
 
 interface Props {
   readonly office: LiveOffice;
@@ -21,108 +31,172 @@ interface Props {
 export function RemovePi({ office, pi, removed }: Props) {
   const t = useTexts("common");
   const [successor, setSuccessor] = useState("");
-  const [error, setError] = useState("");
-  const [asked, setAsked] = useState<{ members: readonly MemberDocument[]; of: Dependants }>();
+  const [isAsking, setAsking] = useState(false);
+  if (office.nodes.size <= 1) return null;
+
   const others = [...office.nodes.values()]
     .filter(({ id, state }) => id !== pi.id && state === "alive")
     .sort((left, right) => left.name.localeCompare(right.name));
-  // New cards often share a name, such as "raspberrypi".
+  // New SD cards often share a name, such as "raspberrypi".
   const labelOf = ({ id, name, addresses }: NodeDocument) =>
     others.some((one) => one.name === name && one.id !== id)
       ? `${name} (${addresses[0] ?? id})`
       : name;
-  if (office.nodes.size <= 1) return null;
   const isOffline = pi.state !== "alive";
-  const next = office.nodes.get(successor)?.name;
-  const button =
-    successor === "" ? t("removePi", { name: pi.name }) : t("replacePi", { name: pi.name });
+  const title = t(successor === "" ? "removePi" : "replacePi", { name: pi.name });
 
-  const remove = (members: readonly MemberDocument[], keep: readonly string[]) =>
-    administer(async (session, client) => {
-      const { lastHistoryChange, removal, removeLeftOut } = await import("#trust/members/changes");
-      const choice = { signer: session.key.id, keep, successor: successor || undefined };
-      // The successor gets the name and the room that the person sees.
-      const { name, room } = pi;
-      const shown = members.map((one) => (one.id === pi.id ? { ...one, name, room } : one));
-      const { changes, leftOut } = removal(shown, pi.id, choice);
-      const entries = await session.send("GET", `/v1/members/${pi.id}/history`);
-      const history = lastHistoryChange(session.office, pi.id, entries as SignedEntryDocument[]);
-      const devices = (await session.send("GET", "/v1/devices")) as readonly DeviceDocument[];
-      await client.change(session, [history, ...changes]);
-      const remaining = await removeLeftOut(leftOut, (part) => client.change(session, part));
-      if (remaining.length > 0) alert(t("leftOutRemain"));
-
-      const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
-      removed(
-        next
-          ? t(moved.length > 0 ? "piReplacedWithDevices" : "piReplaced", {
-              name: pi.name,
-              next,
-              room: roomName(pi.room),
-              devices: moved.join(", "),
-            })
-          : t("piRemoved", { name: pi.name }),
-      );
-    });
-
-  const begin = async () => {
-    const question = next
-      ? t("confirmReplacing", { name: pi.name, next })
-      : t("confirmRemoval", { name: pi.name });
-    if (!confirm(question)) return;
-
-    const found = await administer(async ({ send }) => {
-      const { dependantsOf } = await import("#trust/members/changes");
-      const listed = (await send("GET", "/v1/members")) as readonly MemberDocument[];
-      // A successor gets the name and the room that the person sees.
-      const { name, room } = pi;
-      const members = listed.map((one) => (one.id === pi.id ? { ...one, name, room } : one));
-      const all = dependantsOf(members, pi.id);
-      return { members, of: { ...all, pis: all.pis.filter(({ id }) => id !== successor) } };
-    });
-    if (found.ok) {
-      const { pis, unseen } = found.document.of;
-      if (pis.length + unseen.length > 0) return setAsked(found.document);
-    }
-
-    const result = found.ok ? await remove(found.document.members, []) : found;
-    if (!result.ok) setError(errorText(result, t));
+  const ask = async () => {
+    if (!isSignedIn()) await askToSignIn();
+    setAsking(isSignedIn());
   };
 
-  if (asked !== undefined) {
-    return (
-      <div class="panel">
-        <StayingPis
-          dependants={asked.of}
-          button={button}
-          submit={(keep) => remove(asked.members, keep)}
-          cancel={() => setAsked(undefined)}
-        />
-      </div>
-    );
-  }
   return (
-    <details class="details" open={isOffline}>
-      <summary class="small">{t("removeOrReplace")}</summary>
-      <form class="panel" onSubmit={submitting(begin)}>
-        <p>
-          {t("replaceHelp")} <a href={ADD_PI_HREF}>{t("addPi")}</a>
-        </p>
-        <p class="actions">
-          <Select
-            aria-label={t("successor")}
-            disabled={!isOffline}
-            value={successor}
-            options={[
-              ["", t("noSuccessor")],
-              ...others.map((one) => [one.id, labelOf(one)] as const),
-            ]}
-            choose={setSuccessor}
+    <>
+      <details class="details" open={isOffline}>
+        <summary class="small">{t("removeOrReplace")}</summary>
+        <form class="panel" onSubmit={submitting(ask)}>
+          <p>
+            {t("replaceHelp")} <a href={ADD_PI_HREF}>{t("addPi")}</a>
+          </p>
+          <p class="actions">
+            <Select
+              aria-label={t("successor")}
+              disabled={!isOffline}
+              value={successor}
+              options={[
+                ["", t("noSuccessor")],
+                ...others.map((one) => [one.id, labelOf(one)] as const),
+              ]}
+              choose={setSuccessor}
+            />
+            <button type="submit">{title}</button>
+          </p>
+        </form>
+      </details>
+      {isAsking && (
+        <Dialog title={title} close={() => setAsking(false)}>
+          <RemovalForm
+            office={office}
+            pi={pi}
+            successor={office.nodes.get(successor)}
+            button={title}
+            removed={removed}
+            cancel={() => setAsking(false)}
           />
-          <button type="submit">{button}</button>
-        </p>
-        {error !== "" && <p role="alert">{error}</p>}
-      </form>
-    </details>
+        </Dialog>
+      )}
+    </>
   );
+}
+
+interface FormProps extends Props {
+  readonly successor: NodeDocument | undefined;
+  readonly button: string;
+  cancel(): void;
+}
+
+function RemovalForm({ office, pi, successor, button, removed, cancel }: FormProps) {
+  const t = useTexts("access");
+  const [isStolen, setStolen] = useState(false);
+  const lists = useLists<Lists>(
+    "/v1/administrators",
+    "/v1/tokens",
+    "/v1/join-codes",
+    "/v1/members",
+  );
+  const loaded: Lists = lists?.ok ? lists.document : [[], [], [], []];
+  const added = useAddedThrough(pi, loaded, [office.self.id, successor?.id]);
+  const names = { name: pi.name, next: successor?.name ?? "" };
+
+  const submit = async (ticked: Fields) => {
+    // The Pi goes last, because this form disappears with it and could then show no error.
+    for (const { path, rows } of added) {
+      for (const { id } of rows.filter((row) => row.id in ticked)) {
+        const result = await send("DELETE", `${path}/${id}`);
+        if (!result.ok && result.status !== NOT_FOUND) return result;
+      }
+    }
+
+    const devices = (await fetchDocument<DeviceDocument[]>("/v1/devices")) ?? [];
+    const query = successor ? `?successor=${successor.id}` : "";
+    const result = await send("DELETE", `/v1/members/${pi.id}${query}`);
+    if (!result.ok) return result;
+
+    const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
+    const sentences = [
+      successor ? t("piReplaced", { ...names, room: roomName(pi.room) }) : t("piRemoved", names),
+      successor && moved.length > 0 && t("devicesMoved", { devices: moved.join(", ") }),
+      isStolen && t("changeSecrets"),
+    ];
+    removed(sentences.filter(Boolean).join(" "));
+    return result;
+  };
+
+  return (
+    <Form button={button} submit={submit} cancel={cancel}>
+      <p>{t(successor ? "replacePiHelp" : "removePiHelp", names)}</p>
+      <RadioButtons
+        title={t("wasStolen")}
+        options={[
+          ["no", t("no")],
+          ["yes", t("yes")],
+        ]}
+        selected={isStolen ? "yes" : "no"}
+        onSelect={(answer) => setStolen(answer === "yes")}
+      />
+      {isStolen && (
+        <>
+          <p>{t("changeSecrets")}</p>
+          {lists?.ok === false && <MissingLists failed={lists} />}
+          {added.some(({ rows }) => rows.length > 0) && <p>{t("addedThrough")}</p>}
+          {added.map(({ path, title, rows }) => (
+            <Checklist key={path} title={title} rows={rows} ticked="none" />
+          ))}
+        </>
+      )}
+    </Form>
+  );
+}
+
+/**
+ * Lists everything that was added through a Pi, with the path that removes it. It leaves out the
+ * user's own account and the Pis in `needed`, without which the removal could not finish.
+ */
+function useAddedThrough(
+  pi: NodeDocument,
+  [administrators, tokens, codes, members]: Lists,
+  needed: readonly (string | undefined)[],
+): readonly { path: string; title: string; rows: readonly Row[] }[] {
+  const tCommon = useTexts("common");
+  const t = useTexts("access");
+  const rows = useRows();
+  const ownId = useUser()?.you.id;
+  const isFromPi = (one: { readonly created_on: string }) => one.created_on === pi.id;
+
+  return [
+    {
+      path: "/v1/administrators",
+      title: t("administratorsWithTokens"),
+      rows: administrators
+        .filter((one) => isFromPi(one) && one.id !== ownId)
+        .map(rows.administrator),
+    },
+    {
+      path: "/v1/tokens",
+      title: t("titles.tokens"),
+      rows: tokens.filter(isFromPi).map(rows.token),
+    },
+    {
+      path: "/v1/join-codes",
+      title: t("titles.join-codes"),
+      rows: codes.filter((one) => isFromPi(one) && one.state === "open").map(rows.joinCode),
+    },
+    {
+      path: "/v1/members",
+      title: tCommon("tabs.pis"),
+      rows: members
+        .filter(({ id, admitted_by: by }) => by === pi.id && id !== pi.id && !needed.includes(id))
+        .map(rows.pi),
+    },
+  ];
 }

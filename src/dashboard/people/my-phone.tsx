@@ -1,21 +1,21 @@
 import { useEffect, useState } from "preact/hooks";
-import { phoneChange } from "#office/people/changes";
 import type { CallerDocument } from "#office/people/schemas";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import {
-  change,
-  errorText,
-  type FailedRequest,
-  send,
-  type WriteResult,
-} from "../connection/requests.ts";
+import { errorText, type FailedRequest, send, type WriteResult } from "../connection/requests.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, SecondaryButton, submitting } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
-import { CONFLICT, findOwnDevice, knownName, newCode, registerAgain } from "./registration.ts";
+import {
+  CONFLICT,
+  findOwnDevice,
+  knownName,
+  newCode,
+  phonePath,
+  registerAgain,
+} from "./registration.ts";
 
 /** The statuses with which a Pi says why it can't register a device. */
 const PROBLEMS: Readonly<Record<number, "tooFar" | "notSeen" | "shared" | "noPi">> = {
@@ -123,7 +123,7 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const register = () => {
     const code = known === undefined ? newCode() : typedCode.replace(/\s/g, "");
     const conflict = known && t("wrongCode", { name: known });
-    return report(change([phoneChange(mac, name, code)]), t("registered", { name }), conflict);
+    return report(send("PUT", phonePath(name, mac, code)), t("registered", { name }), conflict);
   };
   const request = () => report(send("POST", "/v1/me/request", { person: name }), "");
   return (
@@ -188,10 +188,10 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
 function RegisteredDevice({ device, person, report }: DeviceProps & { readonly person: string }) {
   const t = useTexts("people");
   const { mac, code } = device;
-  const remove = () => report(change([phoneChange(mac)]), t("phoneRemoved"));
+  const remove = () => report(send("DELETE", phonePath(person, mac)), t("phoneRemoved"));
   // A device that a command has registered gets its code when its owner asks for it.
   const ensureCode = () =>
-    code === undefined && report(change([phoneChange(mac, person, newCode())]), "");
+    code === undefined && report(send("PUT", phonePath(person, mac, newCode())), "");
   return (
     <>
       <SecondaryButton onClick={() => void remove()}>{t("removePhone")}</SecondaryButton>

@@ -1,15 +1,14 @@
 import type { HostDocument } from "#office/network/schemas";
-import { phoneChange } from "#office/people/changes";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, type WriteResult } from "../connection/requests.ts";
+import { send, type WriteResult } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { makerOf } from "./hosts.ts";
-import { newCode } from "./registration.ts";
+import { newCode, phonePath } from "./registration.ts";
 
 /** The code is new, so that the device gets a cookie at its next visit. */
 export function giveHost(mac: string, person: string): Promise<WriteResult> {
-  return change([phoneChange(mac, person, newCode())]);
+  return send("PUT", phonePath(person, mac, newCode()));
 }
 
 /** The Pi refuses an owner for a watched or shared host. A Pi or a router is never away. */

@@ -1,10 +1,9 @@
 import { useState } from "preact/hooks";
-import { removalChanges, renameChanges } from "#office/people/changes";
-import type { PersonDocument, RegistrationDocument } from "#office/people/schemas";
+import type { PersonDocument } from "#office/people/schemas";
 import { useScrollTo } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText, send, type WriteResult } from "../connection/requests.ts";
+import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { Rename } from "../forms/rename.tsx";
@@ -14,6 +13,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { MyPhone } from "./my-phone.tsx";
 import { NameRequests } from "./name-requests.tsx";
 import { ownDevice } from "./own-device.ts";
+import { personPath } from "./registration.ts";
 import { Initials, presenceOfPerson, sortedPeople, UnknownDevices } from "./whos-in.tsx";
 
 /** The result of the last change. */
@@ -113,7 +113,7 @@ function Person({ person, report }: PersonProps) {
   );
 }
 
-/** A person renames herself on her own devices. Administrators rename and remove everybody. */
+/** People rename themselves on their own devices. Administrators rename and remove anybody. */
 function PersonActions({ person: { person, devices }, report }: PersonProps) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
@@ -123,17 +123,16 @@ function PersonActions({ person: { person, devices }, report }: PersonProps) {
   const isOwn = own?.ok && devices.some(({ mac }) => mac === own.document.mac) && may(user, "use");
   if (!isOwn && !isAdministrator) return null;
 
-  const macs = devices.map(({ mac }) => mac);
   const save = async ({ name = "" }) => {
-    const result = await renamePerson(person, name, macs);
-    const undo = () => renamePerson(name, person, macs);
+    const result = await send("PUT", personPath(person), { name });
+    const undo = () => send("PUT", personPath(name), { name: person });
     if (result.ok && name !== person)
       report({ text: t("renamed", { from: person, to: name }), undo });
     return result;
   };
   const remove = async () => {
-    if (!confirm([t("confirmRemoval", { name: person }), ...macs].join("\n"))) return;
-    const result = await change(removalChanges(devices));
+    if (!confirm(t("confirmRemoval", { name: person }))) return;
+    const result = await send("DELETE", personPath(person));
     report({ text: result.ok ? t("removed", { name: person }) : errorText(result, tCommon) });
   };
   return (
@@ -142,20 +141,9 @@ function PersonActions({ person: { person, devices }, report }: PersonProps) {
         fields={[
           { key: "name", label: tCommon("name"), value: person, lengthMax: NAME_LENGTH_MAX },
         ]}
-        note={macs.join(", ")}
         save={save}
       />
       {isAdministrator && <SmallButton onClick={() => void remove()}>{t("remove")}</SmallButton>}
     </div>
   );
-}
-
-/** Renames the devices that the form has shown. They keep their codes, and so their cookies. */
-async function renamePerson(from: string, to: string, macs: string[]): Promise<WriteResult> {
-  const devices = await send("GET", `/v1/people/${encodeURIComponent(from)}/devices`);
-  if (!devices.ok) return devices;
-
-  const listed = devices.document as readonly RegistrationDocument[];
-  const shown = listed.filter(({ mac }) => macs.includes(mac));
-  return change(renameChanges(shown, to));
 }

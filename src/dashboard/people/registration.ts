@@ -2,10 +2,10 @@
 // does not delete after a week.
 
 import { isPrivateMac } from "#base/mac";
-import { CODE_DIGITS, codeOf, phoneChange } from "#office/people/changes";
 import type { CallerDocument } from "#office/people/schemas";
-import { isSignedIn } from "../connection/own-key.ts";
-import { changeIfAllowed, fetchWithCookie, type WriteResult } from "../connection/requests.ts";
+import { CODE_DIGITS, codeOf } from "#office/people/shared/phone-code";
+import { isSignedIn } from "../connection/credential.ts";
+import { fetchWithCookie, sendIfAllowed, type WriteResult } from "../connection/requests.ts";
 import { ownDevice, restoredName } from "./own-device.ts";
 
 export const CONFLICT = 409;
@@ -22,6 +22,16 @@ let retry: ReturnType<typeof setTimeout> | undefined;
 
 export function newCode(): string {
   return codeOf(crypto.getRandomValues(new Uint32Array(CODE_DIGITS)));
+}
+
+/** The path of a person in the API. */
+export function personPath(person: string): string {
+  return `/v1/people/${encodeURIComponent(person.trim())}`;
+}
+
+/** The path that registers or removes one of a person's devices. */
+export function phonePath(person: string, mac: string, code?: string): string {
+  return `${personPath(person)}/devices/${mac}${code === undefined ? "" : `?code=${code}`}`;
 }
 
 /** The registered spelling of a typed name, if somebody has that name. */
@@ -46,13 +56,13 @@ function withoutRefusedCode(device: CallerDocument): CallerDocument {
 
 /** Gives this device the name that its cookie remembers. */
 export async function registerAgain(device: CallerDocument, former: Former): Promise<WriteResult> {
-  const result = await changeIfAllowed([phoneChange(device.mac, former.person, former.code)]);
+  const result = await sendIfAllowed("PUT", phonePath(former.person, device.mac, former.code));
   if (!result.ok && result.status === CONFLICT) refusedCode = former.code;
 
   // A laptop uses its Wi-Fi again after its dock. Only a private address is gone for good.
   const { mac } = former;
   const isReplaced = device.private_address && mac !== undefined && isPrivateMac(mac);
-  if (result.ok && isReplaced) await changeIfAllowed([phoneChange(mac)]);
+  if (result.ok && isReplaced) await sendIfAllowed("DELETE", phonePath(former.person, mac));
   return result;
 }
 

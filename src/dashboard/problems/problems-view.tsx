@@ -1,6 +1,5 @@
 import "./problems.css";
 import { groupBy } from "#base/group-by";
-import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
@@ -103,9 +102,6 @@ export function pisText(names: readonly string[]): string {
 function hrefOf(problem: Problem): string {
   const { kind, id, name } = problem.subject;
   const { setupPage } = rulesOf(problem.type);
-  if (isOfType(problem, "recovery-key-unsaved")) return "#/access/recovery-key";
-  if (isOfType(problem, "administrators-change-lost")) return "#/access";
-  if (isOfType(problem, "changes-lost")) return "#/access/log";
   if (setupPage !== undefined) return setupHref(setupPage);
   if (kind === "pi") return piHref(id);
   if (kind === "device") return deviceHref(id);

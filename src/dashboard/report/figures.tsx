@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import type { ReportDocument, ReportFigures } from "#office/report/schemas";
+import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { roomHref } from "../browser/route.ts";
-import { hasSeveralFloors } from "../floors/floor-key.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { compareNames, roomText } from "../texts/format.ts";

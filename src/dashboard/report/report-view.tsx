@@ -7,7 +7,7 @@ import { findingSentences } from "#office/report/shared/findings";
 import { periodOf, type ReportPeriod } from "#office/report/shared/period";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { errorText, resultOf, signedFetch, type WriteResult } from "../connection/requests.ts";
+import { apiFetch, errorText, resultOf, type WriteResult } from "../connection/requests.ts";
 import { CsvButton } from "../history/csv-button.tsx";
 import { type Option, RadioButtons, Select, SmallButton } from "../parts/controls.tsx";
 import { roomText } from "../texts/format.ts";
@@ -162,7 +162,7 @@ function useReport(path: string): WriteResult<ReportDocument> | undefined {
     let isWanted = true;
     const ask = async () => {
       if (!isWanted) return;
-      const answer = (await resultOf(signedFetch(path))) as WriteResult<ReportDocument>;
+      const answer = (await resultOf(apiFetch(path))) as WriteResult<ReportDocument>;
       if (isWanted) setLast({ path, answer });
       if (answer.ok && answer.document.progress !== null) setTimeout(ask, AGAIN_MS);
     };

@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { PROBLEMS_HREF } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -6,7 +7,6 @@ import { showsFirstSteps } from "../connection/user.ts";
 import { outputsIn } from "../control/outputs.tsx";
 import { AfterHours } from "../demo/after-hours.tsx";
 import { DemoLink } from "../demo/demo-link.tsx";
-import { hasSeveralFloors } from "../floors/floor-key.ts";
 import { FloorChoice, floorsOf } from "../floors/floors.tsx";
 import { lazy } from "../parts/lazy.tsx";
 import { peopleByRoom, WhosIn } from "../people/whos-in.tsx";

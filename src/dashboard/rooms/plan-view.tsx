@@ -1,16 +1,9 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { itemName } from "#base/settings/values";
-import {
-  PICTURE_BYTES_MAX,
-  PICTURES_MAX,
-  pictureChanges,
-  pictureSlot,
-  placeChange,
-} from "#office/rooms/changes";
-import type { PlanDocument, PlanPicture, PlanPlace, RoomDocument } from "#office/rooms/schemas";
+import type { PlanDocument, PlanPlace, RoomDocument } from "#office/rooms/schemas";
+import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
 import { roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText } from "../connection/requests.ts";
+import { errorText, send } from "../connection/requests.ts";
 import { usePicture } from "../connection/use-picture.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { FloorChoice, floorsOf } from "../floors/floors.tsx";
@@ -23,6 +16,7 @@ import { presenceText, stateClass } from "./presence.ts";
 
 /** Other people may edit the plan at the same time. */
 const REFRESH_MS = 10_000;
+const CONFLICT = 409;
 const NO_PLAN: PlanDocument = { pictures: [], places: {} };
 /** How far an arrow key moves a room, as a share of the plan's size. */
 const KEY_STEP = 0.02;
@@ -60,26 +54,21 @@ export function PlanView({ office }: { office: LiveOffice }) {
 
   const savePosition = async (room: string, position: PlanPlace) => {
     setMoved((before) => ({ ...before, [room]: position }));
-    const result = await change([placeChange(room, position)]);
+    const result = await send("PUT", `/v1/plan/places/${room}`, position);
     if (!result.ok) setError(errorText(result, t));
     await refresh();
     setMoved(({ [room]: _, ...rest }) => rest);
   };
   const uploadPicture = async (file: File | undefined) => {
     if (file === undefined) return;
-    const slot = pictureSlot(
-      plan.pictures,
-      floor,
-      floors.map(({ key }) => key),
-    );
-    if (slot === undefined) return setError(t("tooManyPictures", { max: PICTURES_MAX }));
     const picture = await preparePicture(file);
     if (picture === undefined) return setError(t("badPicture"));
-    const bytes = new Uint8Array(await picture.arrayBuffer());
-    const id = itemName(Date.now(), Math.random());
-    const type = picture.type as PlanPicture["type"];
-    const result = await change(pictureChanges({ slot, id, floor, type }, bytes));
-    setError(result.ok ? "" : errorText(result, t));
+
+    const data = btoa(String.fromCharCode(...new Uint8Array(await picture.arrayBuffer())));
+    const result = await send("POST", "/v1/plan/pictures", { floor, type: picture.type, data });
+    if (result.ok) setError("");
+    else if (result.status === CONFLICT) setError(t("tooManyPictures", { max: PICTURES_MAX }));
+    else setError(errorText(result, t));
     await refresh();
   };
 

@@ -2,18 +2,22 @@
 
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import { deletesLink, fetchContactWarning } from "#api/client/out-of-contact";
-import type { Change } from "#base/change";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
-import { calendarChange } from "#office/calendars/changes";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
-import type { RoomChangesDocument, RoomDocument } from "#office/rooms/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText, type FailedRequest, send, withEdits } from "../connection/requests.ts";
+import {
+  CHANGED_MEANWHILE,
+  errorText,
+  type FailedRequest,
+  send,
+  type WriteResult,
+} from "../connection/requests.ts";
+import { patchLatest } from "../forms/patch-latest.ts";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useTexts } from "../texts/locale.ts";
 import "./room-panel.css";
 
 const CONFLICT = 409;
@@ -37,6 +41,8 @@ export function RoomPanel({ office, room, close }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
   const [edited, setEdited] = useState<Edited>({});
+  // The room as it was before the first edit.
+  const [seen, setSeen] = useState<RoomDocument>();
   const [address, setAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [status, setStatus] = useState("");
@@ -44,6 +50,11 @@ export function RoomPanel({ office, room, close }: Props) {
   const { name = room ? roomName(room.room) : "", floor = room?.floor ?? "" } = edited;
   const hasCalendar = room !== undefined && office.bookings.has(room.room);
   const floors = new Set([...office.rooms.values()].flatMap((one) => one.floor ?? []));
+
+  const edit = (fields: Edited) => {
+    setSeen(seen ?? room);
+    setEdited({ ...edited, ...fields });
+  };
 
   const fail = (failed: FailedRequest) => {
     const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
@@ -60,11 +71,14 @@ export function RoomPanel({ office, room, close }: Props) {
     const read = feed ? await send("POST", "/v1/calendars/check", { address: feed }) : undefined;
     if (read?.ok === false) return fail(read);
 
-    const wanted = await changesFor(room, edited);
-    if ("status" in wanted) return fail(wanted);
+    const saved = await saveRoom(seen ?? room, edited);
+    // After a conflict, the next attempt starts from the room that the page shows now.
+    if (saved.ok || saved.status === CHANGED_MEANWHILE) setSeen(undefined);
+    if (!saved.ok) return fail(saved);
+    setEdited({});
 
-    const changes = withCalendar(wanted, feed);
-    const result = changes.length > 0 ? await change(changes) : undefined;
+    const calendarPath = `/v1/calendars/${saved.document.room}`;
+    const result = feed ? await send("PUT", calendarPath, { address: feed }) : undefined;
     if (result?.ok === false) return fail(result);
     if (read === undefined || room === undefined) return close();
 
@@ -84,7 +98,7 @@ export function RoomPanel({ office, room, close }: Props) {
   };
 
   const removeCalendar = async (key: string) => {
-    const result = await change([calendarChange(key, undefined)]);
+    const result = await send("DELETE", `/v1/calendars/${key}`);
     if (result.ok) setStatus("");
     else fail(result);
   };
@@ -103,7 +117,7 @@ export function RoomPanel({ office, room, close }: Props) {
             dir="auto"
             autocomplete="off"
             required
-            onInput={(event) => setEdited({ ...edited, name: event.currentTarget.value })}
+            onInput={(event) => edit({ name: event.currentTarget.value })}
           />
         </div>
         <div>
@@ -114,7 +128,7 @@ export function RoomPanel({ office, room, close }: Props) {
             maxLength={PLACE_LENGTH_MAX}
             list="room-floors"
             autocomplete="off"
-            onInput={(event) => setEdited({ ...edited, floor: event.currentTarget.value })}
+            onInput={(event) => edit({ floor: event.currentTarget.value })}
           />
           <datalist id="room-floors">
             {[...floors].sort(compareNames).map((one) => (
@@ -128,7 +142,7 @@ export function RoomPanel({ office, room, close }: Props) {
             <input
               type="checkbox"
               checked={edited.bookable ?? room?.bookable ?? true}
-              onChange={(event) => setEdited({ ...edited, bookable: event.currentTarget.checked })}
+              onChange={(event) => edit({ bookable: event.currentTarget.checked })}
             />{" "}
             {t("bookable")}
           </label>
@@ -173,55 +187,36 @@ export function RoomPanel({ office, room, close }: Props) {
   );
 }
 
-/** The changes that save the fields of a room, or that add a new one. */
-async function changesFor(
-  room: RoomDocument | undefined,
-  { name, floor, bookable }: Edited,
-): Promise<RoomChangesDocument | FailedRequest> {
-  const fields = { name: name?.trim(), floor: floor?.trim(), bookable };
-  if (room !== undefined && (name ?? floor ?? bookable) === undefined) {
-    return { room: room.room, changes: [] };
-  }
+/** Adds a room, or saves its edited fields unless somebody else has changed them since `seen`. */
+async function saveRoom(
+  seen: RoomDocument | undefined,
+  edited: Edited,
+): Promise<WriteResult<RoomDocument>> {
+  const fields = { ...edited, name: edited.name?.trim(), floor: edited.floor?.trim() };
+  if (seen === undefined) return send("POST", "/v1/rooms", fields);
 
-  const result = await withEdits(async (session, client) =>
-    room === undefined
-      ? client.roomAddition(session, { ...fields, name: fields.name ?? "" })
-      : { room: room.room, changes: [await client.roomEdit(session, room, fields)] },
+  const names = Object.keys(edited) as (keyof Edited)[];
+  if (names.length === 0) return { ok: true, document: seen };
+
+  return patchLatest<RoomDocument>(`/v1/rooms/${seen.room}`, (latest) =>
+    names.some((name) => latest[name] !== seen[name]) ? undefined : fields,
   );
-  return result.ok ? result.document : result;
-}
-
-/** The new address takes the place of a change that clears the calendar of an earlier room. */
-function withCalendar({ room, changes }: RoomChangesDocument, address: string): readonly Change[] {
-  if (address === "") return changes;
-
-  const calendar = calendarChange(room, address);
-  return [...changes.filter(({ key }) => key !== calendar.key), calendar];
 }
 
 /** Asks the Pi first, so that nobody confirms a deletion which is then refused. */
 function DeleteRoom({ room }: { readonly room: string }) {
-  const { settings } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
   const [failed, setFailed] = useState<FailedRequest>();
   const inside = (failed?.status === CONFLICT && failed.errors) || [];
 
   const remove = async () => {
-    const listed = await withEdits(async (session, client) => {
-      const deletion = await client.roomDeletion(session, room);
-      const warning = deletesLink(deletion.changes)
-        ? await fetchContactWarning(session, settings.language)
-        : "";
-      return { ...deletion, warning };
-    });
-    setFailed(listed.ok ? undefined : listed);
-    if (!listed.ok) return;
+    const path = `/v1/rooms/${room}`;
+    const checked = await send("DELETE", `${path}?dry_run=yes`);
+    setFailed(checked.ok ? undefined : checked);
+    if (!checked.ok || !confirm(t("deleteQuestion", { room: roomName(room) }))) return;
 
-    const question = t("deleteQuestion", { room: roomName(listed.document.room) });
-    if (!confirm(`${listed.document.warning}\n\n${question}`.trim())) return;
-
-    const result = await change(listed.document.changes);
+    const result = await send("DELETE", path);
     if (result.ok) location.hash = "#/";
     else setFailed(result);
   };

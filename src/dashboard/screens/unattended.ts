@@ -4,9 +4,9 @@ import { useEffect, useRef } from "preact/hooks";
 import { readTime } from "../browser/node-clock.ts";
 import { loadChoices } from "../browser/preferences.ts";
 import { useInterval } from "../browser/use-now.ts";
+import { credential } from "../connection/credential.ts";
 import type { LiveConnection } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { ownKey } from "../connection/own-key.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 
 /** How often to ask for the page itself. A restart of a Pi takes less. */
@@ -36,7 +36,7 @@ async function wakeUp(): Promise<void> {
 
 /**
  * A page at the address of a Pi that stays away moves to the Pi that sends the data, so that a
- * reload works again. A page with a key stays, because the other Pi's page would not have it.
+ * reload works again. A page with a token stays, because the other Pi's page would not have it.
  */
 function useWorkingAddress(connection: LiveConnection): void {
   const via = useRef<string | undefined>(undefined);
@@ -47,7 +47,7 @@ function useWorkingAddress(connection: LiveConnection): void {
     const check = async () => {
       const reply = await fetch("/", { method: "HEAD", cache: "no-store" }).catch(() => undefined);
       misses = reply === undefined ? misses + 1 : 0;
-      if (misses > 1 && via.current !== undefined && ownKey.value === undefined) {
+      if (misses > 1 && via.current !== undefined && credential.value === undefined) {
         // The page of another Pi has no access to the stored choices.
         const query = new URLSearchParams(location.search);
         for (const [name, value] of Object.entries(loadChoices())) query.set(name, value);

@@ -1,11 +1,9 @@
 import { useRef, useState } from "preact/hooks";
 import type { AnswerDocument } from "#office/ask/schemas";
-import { targetChange } from "#office/rooms/changes";
-import type { RoomDocument } from "#office/rooms/schemas";
-import { turnChanges } from "#office/thermostats/changes";
+import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { change, errorText, fetchDocument, resultOf, signedFetch } from "../connection/requests.ts";
+import { apiFetch, errorText, fetchDocument, resultOf, send } from "../connection/requests.ts";
 import { switchNow } from "../control/outputs.tsx";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
@@ -20,7 +18,7 @@ interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
   readonly offer?: Offer;
 }
 
-/** A typed command as the Pi has understood it. The person sees it before it is signed. */
+/** A typed command as the Pi has understood it. Nothing happens until the user accepts it. */
 interface Offer {
   readonly label: string;
   /** Returns a sentence about the result. */
@@ -71,7 +69,7 @@ function queryOf(question: string, { settings: { language, degrees }, format }: 
 }
 
 async function fetchAnswer(question: string, locale: Locale): Promise<Reply> {
-  const result = await resultOf(signedFetch(`/v1/ask?${queryOf(question, locale)}`));
+  const result = await resultOf(apiFetch(`/v1/ask?${queryOf(question, locale)}`));
   if (!result.ok) return { answer: result.detail || locale.t("noAnswer") };
 
   const document = result.document as AnswerDocument;
@@ -86,11 +84,11 @@ function offerOf(answer: AnswerDocument, locale: Locale): Offer | undefined {
   const { switch: wish, target, thermostat } = answer;
   const { t } = locale;
   if (thermostat !== undefined) {
-    const { room, mode } = thermostat;
+    const { room, mode, preset } = thermostat;
     const subject = target ? targetText(target, locale) : roomName(room);
     const label = `${subject} · ${t(`turnTo.${mode}`)}`;
     const run = async () => {
-      const result = await change(turnChanges(thermostat));
+      const result = await send("PATCH", `/v1/thermostats/${room}`, { mode, preset });
       if (!result.ok) return errorText(result, t);
       return target ? setTarget(target, locale) : withThermostat(label, room, locale);
     };
@@ -116,13 +114,10 @@ function targetText({ room, kind, value }: AskedTarget, { t, format }: Locale): 
 async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
   const { room, kind, value } = target;
   const { t } = locale;
-  const known = await fetchDocument<RoomDocument>(`/v1/rooms/${room}`);
-  const result = await change([
-    targetChange(room, kind, value, known?.targets[kind]?.value ?? null),
-  ]);
+  const result = await send<RoomTargetDocument>("PUT", `/v1/targets/${room}/${kind}`, { value });
   if (!result.ok) return errorText(result, t);
   const done = targetText(target, locale);
-  if (!known?.followed_targets.includes(kind)) return `${done}. ${t("notFollowed")}`;
+  if (result.document.warning !== undefined) return `${done}. ${t("notFollowed")}`;
   return kind === "temperature" ? withThermostat(done, room, locale) : done;
 }
 

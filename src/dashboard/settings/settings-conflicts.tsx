@@ -11,8 +11,7 @@ import { useForm } from "../forms/form-context.ts";
 import { type FormSchema, typeOfItem } from "../forms/form-schema.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
-import { authorName } from "../texts/author-name.ts";
-import { useLocale, useTexts } from "../texts/locale.ts";
+import { useLocale } from "../texts/locale.ts";
 
 interface Props {
   readonly schema: FormSchema;
@@ -25,7 +24,6 @@ const CONFLICT_MS_MAX = 7 * 24 * 3_600_000;
 
 /** Changes that lost against one made at the same time, and keys that this Pi does not apply. */
 export function Conflicts({ schema, stored, save }: Props) {
-  const tCommon = useTexts("common");
   const { office, texts } = useForm();
   const locale = useLocale();
   const time = (at: string) => locale.format.dateTime(at);
@@ -42,9 +40,9 @@ export function Conflicts({ schema, stored, save }: Props) {
         <section class="panel conflict" key={`${key} ${at}`}>
           <p role="status">
             {texts.t("lost", {
-              who: authorName(who, tCommon),
+              who,
               when: time(at),
-              winner: authorName(winner, tCommon),
+              winner,
               applied: text(key, applied(key)),
             })}
           </p>

@@ -34,7 +34,7 @@ export function Section({ section, isWanted, schema: all, values, change }: Prop
   const value = mappingOf(values[name]);
   const isWrong = [...mistakes.keys()].some((path) => sectionOf(path) === section);
   const isOpen = useRef(USUAL.includes(section) || Object.keys(value).some(isHere));
-  // It must not fold under her hands when she has corrected the mistake.
+  // It must stay open while the user corrects the mistake.
   isOpen.current ||= isWanted || isWrong;
   const { title, help } = texts.field(section, whole.description);
   const schema = { ...whole, properties: Object.fromEntries(own) };

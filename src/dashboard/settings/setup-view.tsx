@@ -137,7 +137,10 @@ function SaveBar({ page, settings }: PageProps) {
   const { texts } = useForm();
   const locale = useLocale();
   const { hasDraft, message, changedPages, wrongPages } = settings;
-  const problems = useProblems().all.filter(({ type }) => rulesOf(type).setupPage === page);
+  // News about administrators and tokens links to the page "access", but no setting has caused it.
+  const problems = useProblems().all.filter(
+    ({ type }) => page !== "access" && rulesOf(type).setupPage === page,
+  );
   const isWrong = wrongPages.length > 0;
   const pages = isWrong ? wrongPages : changedPages;
   const undo = message?.undo;

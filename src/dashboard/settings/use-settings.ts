@@ -1,30 +1,17 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Change } from "#base/change";
-import {
-  isMapping,
-  itemName,
-  mappingOf,
-  patchBetween,
-  type Values,
-  withValue,
-} from "#base/settings/values";
-import { visibleText } from "#base/text/visible-text";
+import { isMapping, mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { pagesOf } from "#office/settings/shared/setup-pages";
 import { useShared } from "../browser/shared.ts";
 import { useInterval } from "../browser/use-now.ts";
-import {
-  errorText,
-  fetchDocument,
-  send,
-  type WriteResult,
-  withEdits,
-} from "../connection/requests.ts";
+import { CHANGED_MEANWHILE, errorText, fetchDocument } from "../connection/requests.ts";
 import { RETRY_MS, useUser } from "../connection/user.ts";
 import type { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
+import { patchLatest } from "../forms/patch-latest.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { useLocale } from "../texts/locale.ts";
+import { isConflicting, rebased } from "./concurrent-edits.ts";
 import { settingsDraft } from "./draft.ts";
 
 const PATH = "/v1/settings";
@@ -62,7 +49,9 @@ export function useSettings(texts: SettingsTexts) {
 
   /** `before`: the settings that the patch was made for. */
   const save = async (patch: Values, done: string, before = stored) => {
-    const result = await savePatch(patch, before, texts);
+    const result = await patchLatest<SettingsDocument>(PATH, (latest) =>
+      isConflicting(patch, before, latest.values) ? undefined : patch,
+    );
     if (result.ok) {
       const undo = undoOf(patch, before);
       await reload();
@@ -71,6 +60,8 @@ export function useSettings(texts: SettingsTexts) {
       setMistakes(new Map());
       return setMessage({ text: done, undo });
     }
+
+    if (result.status === CHANGED_MEANWHILE) rebaseDraft(await reload());
 
     const wrong = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
     setMistakes(new Map(wrong.map((one) => [one.place.slice(1).join("."), one])));
@@ -123,6 +114,7 @@ function useStored() {
     // A form that somebody fills in stays.
     setLoaded((last) => found ?? last);
     setFailed(found === undefined);
+    return found?.stored;
   };
   useEffect(() => {
     void reload();
@@ -135,29 +127,13 @@ function useStored() {
   return { loaded, hasFailed, reload };
 }
 
-/** Signs and sends the changes of a JSON Merge Patch. `seen`: the settings that the form showed. */
-async function savePatch(patch: Values, seen: Values, texts: SettingsTexts): Promise<WriteResult> {
-  const all = await send("GET", `${PATH}/all`);
-  if (!all.ok) return all;
-  const stored = all.document as SettingsDocument;
-  const name = itemName(Date.now(), Math.random());
-  const show = (values: readonly Change[]) => {
-    const question = [texts.t("confirmKept"), ...values.map(keptLine)].join("\n");
-    if (!confirm(question)) throw new Error(texts.t("notSaved"));
-  };
+/** Shows the latest settings around the user's changes, so that the next save goes through. */
+function rebaseDraft(latest: SettingsDocument | undefined): void {
+  const draft = settingsDraft.value;
+  if (draft === undefined || latest === undefined) return;
 
-  return withEdits(async (session, client) => {
-    const { saveSettings } = await import("#api/client/leaving");
-    const changes = await client.settingEdits(session, { ...stored, seen }, patch, name);
-    await saveSettings(session, changes, stored.values, show);
-  });
-}
-
-/** A visitor's target or phone, such as `target/lab/temperature: 21`. A phone's code is secret. */
-function keptLine({ key, value }: Change): string {
-  const { person, value: target = value } = mappingOf(value);
-  const shown = key.startsWith("phone/") ? person : target;
-  return visibleText(`${key}: ${JSON.stringify(shown ?? undefined) ?? "–"}`);
+  const values = rebased(draft.values, draft.base, latest.values);
+  settingsDraft.set({ base: latest.values, values, isComplete: latest.is_complete });
 }
 
 /** The patch that takes back this one, and no change of anybody else. */

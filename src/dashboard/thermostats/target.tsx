@@ -1,15 +1,13 @@
 import type { TFunction } from "i18next";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { isIpAddress } from "#office/people/shared/visitor-address";
-import { targetChange } from "#office/rooms/changes";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
-import { change, errorText } from "../connection/requests.ts";
+import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
-import { authorName } from "../texts/author-name.ts";
 import type { LocaleFormat } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -37,13 +35,6 @@ interface Props {
   readonly undo?: number | null | undefined;
 }
 
-/** The targets that this page has set one after the other, and the one before them. */
-interface Series {
-  readonly values: readonly (number | null)[];
-  readonly before: number | null;
-  readonly endMs: number;
-}
-
 /** How long a card offers to undo a change. Afterwards the room's own view does. */
 const UNDO_MS = 300_000;
 
@@ -69,7 +60,6 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
   const [edited, setEdited] = useState<number | undefined>(undefined);
   const [error, setError] = useState("");
   const timer = useRef<number | undefined>(undefined);
-  const series = useRef<Series>({ values: [], before: null, endMs: 0 });
   useEffect(() => () => clearTimeout(timer.current), []);
   const stored = typeof target?.value === "number" ? target.value : undefined;
   useEffect(() => {
@@ -84,7 +74,7 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
     const from = format.toUserUnit("temperature", start);
     const changed = shown === undefined ? from : (Math.round(from / step) + steps) * step;
     const isToUsual = usual !== undefined && start === scheduled && (usual - start) * steps > 0;
-    // A visitor's presses stop at her limits. Only a new press from there asks her to sign in.
+    // A visitor's presses stop at the limits. Only a new press from there asks them to sign in.
     const saved = stored ?? scheduled ?? start;
     const [low = 0, high = 0] = (user?.you.kind === "visitor" && VISITOR_TARGETS.temperature) || [];
     const min = saved > low && saved <= high ? low : TARGET_C_MIN;
@@ -99,14 +89,7 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
     }, SEND_DELAY_MS);
   };
   const save = async (value: number | null) => {
-    // Several presses are undone together, as long as nobody else has set the target.
-    const { values, before } = series.current;
-    const isOwn = value !== null && stored !== undefined && values.includes(stored);
-    const first = isOwn && performance.now() < series.current.endMs ? before : (stored ?? null);
-    const endMs = performance.now() + UNDO_MS;
-    series.current = { values: [...(isOwn ? values : []), value], before: first, endMs };
-    const from = stored ?? scheduled;
-    const result = await change([targetChange(room, "temperature", value, first, from)]);
+    const result = await saveTarget(room, value);
     // The same value again changes nothing that would end the wait.
     if (!result.ok || (value === stored && !timer.current)) setEdited(undefined);
     if (!result.ok) setError(errorText(result, t));
@@ -169,6 +152,12 @@ export function Target({ room, target, temperature, scheduled, usual, undo }: Pr
   );
 }
 
+/** Sets a room's target temperature in °C. Null removes it. */
+function saveTarget(room: string, value: number | null): Promise<WriteResult> {
+  const path = `/v1/targets/${room}/temperature`;
+  return value === null ? send("DELETE", path) : send("PUT", path, { value });
+}
+
 interface ActionsProps {
   readonly room: string;
   readonly target: AnyTargetDocument;
@@ -184,7 +173,7 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
   const { undo } = target;
   const others = concurrentText(target, t, format);
   const save = async (value: number | null) => {
-    const result = await change([targetChange(room, "temperature", value, target.value)]);
+    const result = await saveTarget(room, value);
     setError(result.ok ? "" : errorText(result, t));
   };
   return (
@@ -241,8 +230,8 @@ function concurrentText(
 ): string {
   const changes = concurrent.map(({ value, by }) =>
     typeof value === "number"
-      ? t("alsoSet", { value: format.temperature(value), by: authorName(by, t) })
-      : t("alsoCleared", { by: authorName(by, t) }),
+      ? t("alsoSet", { value: format.temperature(value), by })
+      : t("alsoCleared", { by }),
   );
   return changes.join("; ");
 }
@@ -253,5 +242,5 @@ function whoSet(
   t: TFunction<"common">,
 ): string {
   if (owner !== undefined) return t("phoneOf", { owner });
-  return anonymous || isIpAddress(who) ? t("visitor") : authorName(who, t);
+  return anonymous || isIpAddress(who) ? t("visitor") : who;
 }

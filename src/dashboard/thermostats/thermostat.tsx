@@ -1,15 +1,12 @@
 import "./thermostat.css";
 import type { RenderableProps } from "preact";
 import { useRef, useState } from "preact/hooks";
-import type { Change } from "#base/change";
-import type { Preset } from "#config/shared/thermostat-modes";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { modeChange, presetChange, shownUsualChanges } from "#office/thermostats/changes";
-import type { ThermostatDocument } from "#office/thermostats/schemas";
+import type { ThermostatDocument, ThermostatWish } from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText } from "../connection/requests.ts";
+import { errorText, send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { reasonOf } from "../control/outputs.tsx";
 import { HowToGetPermission } from "../forms/allowed.tsx";
@@ -47,15 +44,15 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
     (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
   const isSaving = preset === "saving" && mode !== "off";
   const shown = isSaving ? saving : target;
-  const save = async (changes: readonly Change[]) => {
-    const result = await change(changes);
+  const save = async (wish: ThermostatWish) => {
+    const result = await send("PATCH", `/v1/thermostats/${key}`, wish);
     setError(result.ok ? "" : errorText(result, tCommon));
   };
-  const button = (text: string, changes: readonly Change[], look = "secondary small") => {
+  const button = (text: string, wish: ThermostatWish, look = "secondary small") => {
     const press = () => {
       // The button disappears when its change has arrived.
       why.current?.focus();
-      void save(changes);
+      void save(wish);
     };
     return (
       <button type="button" class={look} onClick={press}>
@@ -63,7 +60,6 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
       </button>
     );
   };
-  const toPreset = (next?: Preset) => [presetChange(key, next, today)];
   const degrees = format.temperature;
   const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id) ?? []);
   return (
@@ -98,18 +94,17 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
         {isAllowed ? (
           <>
             <p class="actions">
-              {mode === "off" && button(t("turnOn"), [modeChange(key, modes.at(-1) ?? mode)], "")}
-              {today !== null &&
-                button(t("makeUsual"), shownUsualChanges(thermostat, today, today))}
-              {isByPerson && button(t("backToSchedule"), toPreset())}
-              {isSaving && !isByPerson && button(t("usualToday"), toPreset("usual"))}
-              {!isSaving && mode !== "off" && button(t("saveToday"), toPreset("saving"))}
+              {mode === "off" && button(t("turnOn"), { mode: modes.at(-1) ?? mode }, "")}
+              {today !== null && button(t("makeUsual"), { usual: today })}
+              {isByPerson && button(t("backToSchedule"), { preset: "schedule" })}
+              {isSaving && !isByPerson && button(t("usualToday"), { preset: "usual" })}
+              {!isSaving && mode !== "off" && button(t("saveToday"), { preset: "saving" })}
             </p>
             <RadioButtons
               title={t("mode")}
               options={modes.map((value) => [value, t(`modes.${value}`)])}
               selected={mode}
-              onSelect={(next) => void save([modeChange(key, next)])}
+              onSelect={(next) => void save({ mode: next })}
             />
           </>
         ) : (

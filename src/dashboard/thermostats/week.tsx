@@ -1,11 +1,10 @@
 import { useState } from "preact/hooks";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
-import { hoursChange } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
-import { change } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
@@ -95,8 +94,8 @@ function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const t = useTexts("week");
   const [edited, setEdited] = useState<WrittenHours>();
   const days = edited ?? thermostat.hours;
-  const save = async (hours: WrittenHours | undefined) => {
-    const result = await change([hoursChange(thermostat.room, hours)]);
+  const save = async (hours: WrittenHours | null) => {
+    const result = await send("PATCH", `/v1/thermostats/${thermostat.room}`, { hours });
     if (result.ok) setEdited(undefined);
     return result;
   };
@@ -106,7 +105,7 @@ function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
         <WeekHours days={days} change={setEdited} />
       </Form>
       {thermostat.own_hours && (
-        <Form button={t("useOfficeHours")} submit={() => save(undefined)} isMinor />
+        <Form button={t("useOfficeHours")} submit={() => save(null)} isMinor />
       )}
     </Folded>
   );

@@ -1,9 +1,8 @@
 import "./updates.css";
 import { optionalText } from "#base/language/optional-text";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { restartChange } from "#office/updates/changes";
 import type { PiUpdateDocument } from "#office/updates/schemas";
-import { change } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
 import { useTexts } from "../texts/locale.ts";
@@ -53,10 +52,10 @@ export function Failure({ failure }: { failure: NonNullable<PiUpdateDocument["fa
 /** Restarts the machine, not only the service. */
 export function Restart({ pi }: { readonly pi: PiUpdateDocument }) {
   const t = useTexts("updates");
-  const order = restartChange(pi);
   if (pi.is_restarting) return <p role="status">{t("restarting")}</p>;
-  if (order === undefined) return null;
+  if (pi.boot === null) return null;
 
   const question = t("confirmRestart", { name: pi.name });
-  return <Form button={t("restart")} question={question} submit={() => change([order])} />;
+  const restart = () => send("POST", `/v1/nodes/${pi.id}/restart`);
+  return <Form button={t("restart")} question={question} submit={restart} />;
 }

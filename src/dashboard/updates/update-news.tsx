@@ -1,19 +1,14 @@
 import "./updates.css";
-import { itemName } from "#base/settings/values";
-import {
-  cancelChanges,
-  resumeChanges,
-  rolloutVersion,
-  updateChange,
-} from "#office/updates/changes";
 import type { PiUpdateDocument, PiUpdateState, UpdatesDocument } from "#office/updates/schemas";
+import { rolloutVersion } from "#office/updates/shared/rollout-version";
 import { piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { change } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Failure, Restart } from "./pi-update.tsx";
 
+const ROLLOUT_PATH = "/v1/updates/rollout";
 /** Pis in these states need no explanation, so they share a line. */
 const PLAIN_STATES: readonly PiUpdateState[] = [
   "installing",
@@ -53,7 +48,7 @@ function hasFailed({ state }: PiUpdateDocument): boolean {
 }
 
 function start(version: string) {
-  return change([updateChange(version, itemName(Date.now(), Math.random()))]);
+  return send("POST", ROLLOUT_PATH, { version });
 }
 
 function Available({ updates: { automatic_from: from }, version }: VersionProps) {
@@ -73,8 +68,6 @@ function Available({ updates: { automatic_from: from }, version }: VersionProps)
 function Rollout({ updates, version }: VersionProps) {
   const t = useTexts("updates");
   const { state, pis } = updates;
-  // Otherwise only the Pi that failed names this version, and it may lie.
-  const isKnown = version === updates.version || version === updates.available;
   return (
     <section class="panel updates" aria-labelledby="rollout-title">
       <h2 id="rollout-title" class={state === "stopped" ? "state bad" : undefined}>
@@ -94,12 +87,12 @@ function Rollout({ updates, version }: VersionProps) {
       <p class="note">{t("cancelHelp")}</p>
       <div class="actions">
         {state === "stopped" && (
-          <Form button={t("resume")} submit={() => change(resumeChanges(updates))} />
+          <Form button={t("resume")} submit={() => send("POST", `${ROLLOUT_PATH}/resume`)} />
         )}
-        {isKnown && state !== "running" && (
+        {state !== "running" && (
           <Form button={t("tryAgain")} isMinor submit={() => start(version)} />
         )}
-        <Form button={t("cancel")} isMinor submit={() => change(cancelChanges(updates, version))} />
+        <Form button={t("cancel")} isMinor submit={() => send("DELETE", ROLLOUT_PATH)} />
       </div>
     </section>
   );

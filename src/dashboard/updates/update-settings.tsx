@@ -1,10 +1,9 @@
 import "./updates.css";
 import { useState } from "preact/hooks";
-import { automaticChange } from "#office/updates/changes";
 import type { UpdatesDocument } from "#office/updates/schemas";
 import { InstallLine } from "../access/install-line.tsx";
 import type { LiveOffice } from "../connection/office.ts";
-import { change, errorText } from "../connection/requests.ts";
+import { errorText, send } from "../connection/requests.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Folded } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
@@ -52,7 +51,7 @@ function Automatic({ isOn, refresh }: Pick<Props, "refresh"> & { readonly isOn: 
   const toggle = async () => {
     const next = !(wish ?? isOn);
     setWish(next);
-    const result = await change([automaticChange(next ? "on" : "off")]);
+    const result = await send("PATCH", "/v1/settings", { updates: { automatic: next } });
 
     await refresh();
     setWish(undefined);

@@ -2,12 +2,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { groupBy } from "#base/group-by";
 import { isHistoryKind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { deviceChange, newDeviceId } from "#office/devices/changes";
+import { newDeviceId } from "#office/devices/changes";
 import { bucketOf, toSteps } from "#office/history/storage/bucket";
-import { newRoomChanges } from "#office/rooms/changes";
 import { type DemoPi, writeSeries } from "../past.ts";
 import type { PiProcess } from "../pi-process.ts";
-import { appoint, READING_MS, RECOVERY_SECRET, send } from "../play-office.ts";
+import { addAdministrator, READING_MS } from "../play-office.ts";
 import type { Recording } from "./recording.ts";
 import { type Track, valueAt } from "./tracks.ts";
 
@@ -49,7 +48,7 @@ export async function playRecording(
   const begun = pis.map(async (pi, at) => {
     const tracks = tracksOn(pi, pis, recording).filter(({ kind }) => !isHistoryKind(kind));
     await pi.plugIn();
-    if (at === 0) await appoint(pi.api);
+    if (at === 0) await addAdministrator(pi);
     if (tracks.length === 0) return;
 
     await addSensors(pi, tracks);
@@ -59,32 +58,33 @@ export async function playRecording(
   await Promise.all(begun);
 }
 
-/** One Pi has all sensors of a room. Between Pis, the room's rule would leave one out in a tie. */
+/** The rooms are dealt out to the Pis, and one Pi has all sensors of a room. */
 function tracksOn(pi: DemoPi, pis: readonly DemoPi[], { tracks }: Recording): readonly Track[] {
   const rooms = [...groupBy(tracks, ({ sensor }) => sensor.room).values()];
   return rooms.filter((_, at) => pis[at % pis.length] === pi).flat();
 }
 
-function addSensors(pi: PiProcess, tracks: readonly Track[]): Promise<void> {
+async function addSensors(pi: PiProcess, tracks: readonly Track[]): Promise<void> {
   const sensors = [...new Set(tracks.map(({ sensor }) => sensor))];
-  const roomNames = [...new Set(sensors.map(({ roomName }) => roomName))];
   const push = { platform: "push", pi: pi.id, update_interval: `${READING_MS / SECOND_MS}s` };
-  const changes = [
-    ...roomNames.flatMap(newRoomChanges),
-    ...sensors.map(({ id, name, room }) => deviceChange(id, { ...push, name, room })),
-  ];
-  return send("POST", `${pi.api}/v1/changes`, { changes }, RECOVERY_SECRET);
+  const rooms = sensors.map(({ room, roomName }) => [
+    room,
+    room === roomName ? {} : { name: roomName },
+  ]);
+  const devices = sensors.map(({ id, name, room }) => [id, { ...push, name, room }]);
+
+  const file = { rooms: Object.fromEntries(rooms), devices: Object.fromEntries(devices) };
+  await pi.send("PUT", "/v1/office-file", file);
 }
 
-async function sendLive({ api }: PiProcess, tracks: readonly Track[], signal: AbortSignal) {
+async function sendLive(pi: PiProcess, tracks: readonly Track[], signal: AbortSignal) {
   while (!signal.aborted) {
     const body = tracks.flatMap((track) => {
       const value = valueAt(track, Date.now());
       return value === undefined ? [] : [{ sensor: track.sensor.id, kind: track.kind, value }];
     });
     // A Pi that was unplugged gets no readings.
-    if (body.length > 0)
-      await send("POST", `${api}/v1/readings`, body, RECOVERY_SECRET).catch(() => {});
+    if (body.length > 0) await pi.send("POST", "/v1/readings", body).catch(() => {});
     await delay(READING_MS, undefined, { signal });
   }
 }

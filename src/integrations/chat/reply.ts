@@ -1,4 +1,3 @@
-import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import { visibleLines } from "#base/text/visible-text";
 import { answerQuestion } from "#office/ask/ask";
@@ -24,10 +23,9 @@ export async function replyTo(
   return withoutMentions([answer, ...suggestions.map((one) => `• ${one}`)].join("\n"), names);
 }
 
-/** Like announcements, answers tell nothing about the recovery key, and quote no URL. */
+/** Like announcements, answers quote no URL. */
 function forChat(problems: readonly Problem[]): readonly Problem[] {
-  const told = problems.filter((one) => !isOfType(one, "recovery-key-unsaved"));
-  return told.map((problem) => {
+  return problems.map((problem) => {
     const figures = Object.entries(problem.figures).map(([name, value]) => [
       name,
       typeof value === "string" ? harmless(value) : value,

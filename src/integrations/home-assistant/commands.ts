@@ -1,6 +1,6 @@
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
-import { BY_MQTT } from "#office/people/phones";
+import { BY_MQTT } from "#feature/author";
 import type { FullRoomView } from "#office/rooms/views";
 import type { NodeServices } from "../context.ts";
 import type { BrokerMessage } from "./broker.ts";

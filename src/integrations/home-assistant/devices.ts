@@ -2,7 +2,7 @@ import { groupBy } from "#base/group-by";
 import { isBooleanKind, isSlowKind, type Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { OutputView } from "#office/control/output-views";
-import { channelOf, deviceOfSensor } from "#office/devices/changes";
+import { channelOf, deviceOfSensor } from "#office/devices/shared/device-id";
 import type { NodeView } from "#office/nodes/nodes";
 import type { PersonDocument } from "#office/people/schemas";
 import { ROOM_STATES, roomState } from "#office/rooms/room-state";

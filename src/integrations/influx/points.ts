@@ -1,7 +1,7 @@
 import { Point } from "@influxdata/influxdb-client";
 import type { Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { deviceOfSensor } from "#office/devices/changes";
+import { deviceOfSensor } from "#office/devices/shared/device-id";
 import type { ReadingView } from "#office/rooms/views";
 
 /** The values of one sensor at one time. */

@@ -5,7 +5,7 @@ import { named } from "./migrations.ts";
 import { pin } from "./pin.ts";
 import type { Batch, OriginChange, Snapshot, StoredEntry } from "./port.ts";
 
-/** Remembered peers. The latest stay. One stolen card can link with any number of keys. */
+/** Remembered peers. The latest stay. */
 export const REMEMBERED_MAX = 1_024;
 
 interface OriginRow {

@@ -12,7 +12,7 @@ import { KeyedTable, type Table, type TableDeclaration, type WriteContext } from
 
 export interface OwnTableDeclaration<K, V>
   extends TableDeclaration<K>,
-    Pick<Table, "takesBack" | "kept"> {
+    Pick<Table, "usesReserve" | "kept"> {
   /** The fields of a value, with their bounds. */
   readonly record: Pick<RecordCodec<V>, "encode" | "decode">;
   /** "durable": on the disk when a write returns. By default "batched": saved a little later. */
@@ -47,12 +47,12 @@ export function ownTable<K, V>(declaration: OwnTableDeclaration<K, V>): OwnTable
 
 /** A map from Pi and key to a value. Reading skips invalid entries. */
 export class OwnTable<K, V> extends KeyedTable<K> implements Table {
-  readonly takesBack: Table["takesBack"];
+  readonly usesReserve: Table["usesReserve"];
   readonly kept: Table["kept"];
 
   constructor(private readonly declaration: OwnTableDeclaration<K, V>) {
     super(declaration);
-    this.takesBack = declaration.takesBack;
+    this.usesReserve = declaration.usesReserve;
     this.kept = declaration.kept;
   }
 

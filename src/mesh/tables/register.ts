@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { equalBytes, utf8 } from "#base/bytes/bytes";
-import { bytesToSign, type Change, type SignedChange, valueHash } from "#base/change";
+import { utf8 } from "#base/bytes/bytes";
+import type { Change } from "#base/change";
 import { keyOfNodeId, type NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
@@ -10,21 +10,16 @@ import { parseJson } from "#base/text/json";
 import type { Millis } from "#base/time/time";
 import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
-import { tableNameOf } from "../protocol/replica/keys-by-table.ts";
-import { SHARES } from "../protocol/replica/origin-limits.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 import {
+  type Attribution,
   decodeWrite,
-  encodeSigned,
   JSON_BYTES_MAX,
-  orderRecord,
   type StoredWrite,
   strongestFirst,
-  WHO_BYTES_MAX,
   writeRecord,
 } from "./register-write.ts";
 import {
-  explainWriteFailure,
   KeyedTable,
   type Table,
   type TableDeclaration,
@@ -35,52 +30,27 @@ import {
 /** Deeper values are invalid, so that no code that walks one can overflow the stack. */
 const JSON_DEPTH_MAX = 16;
 
-/** The person who signed a write. */
-export interface Author {
-  readonly role: "administrator" | "link";
-  readonly name: string;
-  readonly key: NodeId;
-}
-
-/** A valid key with its new value. Undefined: a deletion. */
+/** A valid key with its new value. The value is undefined in a deletion. */
 export interface Written<K, V> {
   readonly key: K;
   readonly value: V | undefined;
 }
 
-/** The rule for who may write a register. It depends on replicated data only, never on a clock. */
-export interface Writers<K, V> {
-  /** Whether an entry with this key can change the answers below. */
-  dependsOn(entryKey: string): boolean;
-  /** The holder of a key, if she may make this write. */
-  author(replica: Replica, signer: NodeId, write: Written<K, V>): Author | undefined;
-  /** Whether a write needs no signature. Any Pi can make such a write. Missing: all need one. */
-  visitor?(replica: Replica, write: Written<K, V>): boolean;
-  /**
-   * Whether a stored write goes on counting, as unsigned, once its writer has no access. Only the
-   * Pi that takes the request checks the right to make it.
-   */
-  outlastsAccess?(write: Written<K, V>): boolean;
-}
-
-export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Table, "takesBack"> {
+export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Table, "usesReserve"> {
   /**
    * Checks a value, for writers and readers alike. It must accept its own output as JSON. Use a
    * function if it depends on the key.
    */
   readonly schema: v.GenericSchema<unknown, V> | ((key: K) => v.GenericSchema<unknown, V>);
-  readonly writers: NoInfer<Writers<K, V>>;
   /**
-   * By default, the log and the list of a person's changes have only the key. "with value" is for
-   * values without people's names, and leaves out private keys. "while in force" shows a name until
-   * it is replaced. "never" is for keys that are about a person. All others need a sentence in
-   * `office/access/shared/deeds.ts`.
+   * By default, the audit log records only the key of a change. "with value" adds the value unless
+   * the key is private, and a list adds only those fields of the value. "never" leaves the table
+   * out of the log. All other tables need a sentence in `office/access/shared/deeds.ts`.
    */
-  readonly log?: "with value" | "while in force" | "never";
+  readonly log?: "with value" | "never" | readonly string[];
   /**
    * Whether a key holds a name or a secret. All Pis drop its replaced values, also from the entries
-   * of a Pi that is off, and wipe them from their files. So such a value does not come back when
-   * its successor no longer counts.
+   * of a Pi that is off, and wipe them from their files.
    */
   isPrivate?(key: NoInfer<K>): boolean;
   /** Names the part of a value that makes it too long. The value is not yet checked. */
@@ -89,18 +59,15 @@ export interface RegisterDeclaration<K, V> extends TableDeclaration<K>, Pick<Tab
   readonly example: NoInfer<{ readonly key: K; readonly value: V }>;
 }
 
-/** A write that readers apply, and that no other one replaced. */
+/** A valid write that no other write has replaced. */
 export interface RegisterWrite<K, V> extends Written<K, V> {
-  /** The Pi whose entry holds it. */
+  /** Tells this write from all others of its key. A copy has the same id as its original. */
+  readonly id: string;
+  /** The Pi whose entry holds the write. */
   readonly by: NodeId;
-  /** Undefined: a visitor. */
-  readonly author: Author | undefined;
-  /** The author's name. For a visitor it is what the Pi says, which proves nothing. */
-  readonly who: string | undefined;
-  /** When it was made, by the clock of a Pi. */
+  readonly author: Attribution | undefined;
+  /** When the write was made, by the clock of the Pi that made it. */
   readonly wallMs: Millis;
-  /** Undefined: a visitor's write. */
-  readonly signed: SignedChange | undefined;
 }
 
 /** The current value of a key. */
@@ -110,24 +77,19 @@ export interface RegisterRow<K, V> extends RegisterWrite<K, V> {
   readonly concurrent: readonly RegisterWrite<K, V>[];
 }
 
-/** A stored write with its key and value. They are missing if one of them is invalid. */
-interface Parsed<K, V> extends StoredWrite {
-  readonly written: Written<K, V> | undefined;
-}
-
-/** A stored write that readers apply. */
-interface Allowed<K, V> extends Parsed<K, V> {
+/** A stored write whose key and value are valid. */
+interface ValidWrite<K, V> extends StoredWrite {
   readonly shown: RegisterWrite<K, V>;
 }
 
 /** The result for one key. */
 interface Decided<K, V> {
-  readonly winner: Allowed<K, V>;
+  readonly winner: RegisterWrite<K, V>;
   /** Undefined if the winner is a deletion. */
   readonly row: RegisterRow<K, V> | undefined;
 }
 
-/** Declares what people set through any Pi. */
+/** Declares a map that any Pi can write to. */
 export function register<K, V>(declaration: RegisterDeclaration<K, V>): Register<K, V> {
   return new Register(declaration);
 }
@@ -135,17 +97,16 @@ export function register<K, V>(declaration: RegisterDeclaration<K, V>): Register
 export type AnyRegister = Register<unknown, unknown>;
 
 /**
- * A map from key to a JSON value that people write through any Pi.
+ * A last-writer-wins map from keys to JSON values, which also shows concurrent writes.
  *
- * Every reader checks each write: its value by `schema`, and its signature by `writers`. A write
- * that fails is stored, but is not applied and replaces nothing. It is judged again when the data
- * behind `writers` changes. A write replaces all writes that its Pi knew, survives the removal of
- * that Pi, and is on the disk when the call returns.
+ * Every reader checks each value against `schema`. An invalid write is stored, but it is not
+ * applied and replaces nothing. A valid write stays until another one replaces it. It replaces all
+ * writes that its Pi knew, survives the removal of that Pi, and is on the disk when the call
+ * returns.
  */
 export class Register<K, V> extends KeyedTable<K> implements Table {
-  readonly takesBack: Table["takesBack"];
+  readonly usesReserve: Table["usesReserve"];
   readonly example: RegisterDeclaration<K, V>["example"];
-  readonly writers: Writers<K, V>;
   readonly log: RegisterDeclaration<K, V>["log"];
   private readonly schema: RegisterDeclaration<K, V>["schema"];
   private readonly whyTooLong: RegisterDeclaration<K, V>["whyTooLong"];
@@ -153,18 +114,12 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
 
   constructor(declaration: RegisterDeclaration<K, V>) {
     super(declaration);
-    this.takesBack = declaration.takesBack;
+    this.usesReserve = declaration.usesReserve;
     this.example = declaration.example;
-    this.writers = declaration.writers;
     this.log = declaration.log;
     this.schema = declaration.schema;
     this.whyTooLong = declaration.whyTooLong;
     if (declaration.isPrivate) this.privateKeys = declaration.isPrivate;
-  }
-
-  /** Use this instead of `has` to notice changes: rows also change with who may write them. */
-  override isChangedBy(entryKey: string): boolean {
-    return this.has(entryKey) || this.writers.dependsOn(entryKey);
   }
 
   get(replica: Replica, key: K): V | undefined {
@@ -186,12 +141,17 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
 
   /** The winning write of an entry's key, also if it is a deletion. */
   winner(replica: Replica, entryKey: string): RegisterWrite<K, V> | undefined {
-    return this.current(replica).get(entryKey)?.winner.shown;
+    return this.current(replica).get(entryKey)?.winner;
   }
 
   /** The winning write of each key, deletions too. */
   winners(replica: Replica): readonly RegisterWrite<K, V>[] {
-    return [...this.current(replica).values()].map(({ winner }) => winner.shown);
+    return [...this.current(replica).values()].map(({ winner }) => winner);
+  }
+
+  /** Describes a write to this table. Without a value, the change deletes the key. */
+  change(key: K, value?: V): Change {
+    return { key: this.entryKey(key), value };
   }
 
   /** The valid changes of this table among some changes. */
@@ -202,80 +162,48 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     });
   }
 
-  /** Sets a value for a visitor, whom `who` names. Refuses what readers would not apply. */
-  setAsVisitor(context: WriteContext, key: K, value: V, who?: string): Result<void, WriteRefusal> {
-    return this.vouch(context, key, JSON.stringify(value), who);
-  }
-
-  /** Deletes the value of a key for a visitor. Does nothing if it has none. */
-  deleteAsVisitor(context: WriteContext, key: K, who?: string): Result<void, WriteRefusal> {
-    context.mesh.mergeFormerIncarnation();
-    if (this.row(context.replica, key) === undefined) return ok(undefined);
-    return this.vouch(context, key, undefined, who);
-  }
-
-  /** Deletes this Pi's entry for a key, to free its space, unless its write is in force. */
-  discard({ mesh, replica, self }: WriteContext, entryKey: string): void {
-    if (this.winner(replica, entryKey)?.by !== self) mesh.write(entryKey, undefined, "durable");
-  }
-
-  /** The `order` for a new signed change of a key, and the version that it must be higher than. */
-  nextOrder(context: WriteContext, entryKey: string): { after: number; order: Uint8Array } {
-    const { mesh, replica, clock } = context;
-    // An earlier incarnation of this node, known only to other nodes, may have written it too.
-    mesh.mergeFormerIncarnation();
-    const writes = this.knownWrites(replica, entryKey);
-    const signed = this.allowed(replica, writes).filter((write) => write.signed);
-    return {
-      after: Math.max(0, ...signed.map(({ version }) => version)),
-      order: orderRecord.encode({ ...replica.tick(clock.wallMs()), ...replacing(writes) }),
-    };
-  }
-
   /**
-   * Checks a signed change as readers will. Refuses with 422 if it is invalid, 403 if the signer
-   * may not make it, and 409 if a newer write replaces it.
+   * Sets the value of a key, or deletes it if `value` is undefined. Refuses an invalid value with
+   * 422, and returns the error of a failed write. It checks no permission: operations store their
+   * changes with `caller.change`, which does.
    */
-  check(context: WriteContext, change: SignedChange): Result<RegisterWrite<K, V>, WriteRefusal> {
-    const { self, replica } = context;
-    const valid = this.parse(change.key, change.json);
+  set(
+    context: WriteContext,
+    key: K,
+    value: V | undefined,
+    author?: Attribution,
+  ): Result<void, WriteRefusal> {
+    const { mesh, replica, clock } = context;
+    const entryKey = this.entryKey(key);
+    const json = value === undefined ? undefined : JSON.stringify(value);
+    const valid = this.parse(entryKey, json);
     if (!valid.ok) return valid;
-    const stored = this.read({ origin: self, key: change.key, value: encodeSigned(change) });
-    const [allowed] = this.allowed(replica, stored === undefined ? [] : [stored]);
-    if (allowed?.signed === undefined) return err(notAllowed(change.key));
-    const known = this.allowed(replica, this.knownWrites(replica, change.key));
-    const [winner] = strongestFirst([...known, allowed]);
-    if (isSameSignature(winner, allowed)) return ok(allowed.shown);
-    return err({ status: 409, detail: `${change.key} was changed meanwhile: try again` });
+
+    // An earlier incarnation of this node, known only to other nodes, may have written the key too.
+    mesh.mergeFormerIncarnation();
+    const encoded = writeRecord.encode({
+      ...replica.tick(clock.wallMs()),
+      ...replacing(this.entriesOf(replica, entryKey).flatMap((entry) => decodeWrite(entry) ?? [])),
+      json,
+      author,
+    });
+    return this.write(context, key, encoded, "durable");
   }
 
-  /** Stores a signed change that passes `check`. Storing it again changes nothing. */
-  carry(context: WriteContext, change: SignedChange): Result<void, WriteRefusal> {
-    const checked = this.check(context, change);
-    if (!checked.ok) return checked;
-    const winner = this.current(context.replica).get(change.key)?.winner;
-    const isOrphan = this.indexOf(context.replica).orphans.has(change.key);
-    if (!isOrphan && isSameSignature(winner, checked.value)) return ok(undefined);
-    const { key, author } = checked.value;
-    const value = encodeSigned(change);
-    if (value && author?.role === "link") return this.writeForGuest(context, key, value);
-    return this.write(context, key, value, "durable");
-  }
-
-  /** The writes of private keys in the entries of all Pis, whether they count or not. */
+  /** The writes of private keys in the entries of all Pis, including replaced ones. */
   privateWrites(replica: Replica): readonly (StoredWrite & { readonly key: string })[] {
     return [...replica.live(`${this.name}/`)].flatMap(({ entry }) => {
-      const write = this.isPrivate(entry.key) ? this.read(entry) : undefined;
+      const write = this.isPrivate(entry.key) ? decodeWrite(entry) : undefined;
       return write === undefined ? [] : { ...write, key: entry.key };
     });
   }
 
-  /** Whether an entry has a private value that a write which counts has replaced. */
-  isWithdrawn(entry: Entry, replica: Replica): boolean {
-    const write = this.isPrivate(entry.key) ? this.read(entry) : undefined;
+  /** Whether an entry has a private value that a valid write has replaced. */
+  isRedacted(entry: Entry, replica: Replica): boolean {
+    const write = this.isPrivate(entry.key) ? decodeWrite(entry) : undefined;
     if (write?.value === undefined) return false;
-    const counting = strongestFirst(this.allowed(replica, this.knownWrites(replica, entry.key)));
-    return counting.some((later) => {
+
+    return strongestFirst(this.validWrites(replica, entry.key)).some((later) => {
       const [stays, other] = strongestFirst([later, write]);
       return stays === later && other === undefined && !isSameWrite(later, write);
     });
@@ -287,39 +215,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   }
 
   isValid(entry: Entry): boolean {
-    return this.read(entry)?.written !== undefined;
-  }
-
-  /**
-   * Whether no honest Pi writes this entry: it lacks a signature that the table needs, or has a
-   * false one of somebody who may write. An unknown key or a newer schema is no forgery.
-   */
-  isForged(replica: Replica, entry: Entry): boolean {
-    const stored = this.read(entry);
-    if (stored?.written === undefined) return false;
-    if (stored.signed === undefined) return this.writers.visitor === undefined;
-    const author = this.writers.author(replica, stored.signed.signer, stored.written);
-    return author !== undefined && !isGenuine(replica, stored.signed);
-  }
-
-  /** The signed writes that still count, but that their Pi withdrew. Some Pi has to copy them. */
-  orphans(replica: Replica): readonly ToWrite[] {
-    this.current(replica);
-    return [...this.indexOf(replica).orphans].map(([key, value]) => ({ key, value }));
-  }
-
-  /**
-   * Applies a signed write that takes something back, although its Pi is refused. Returns whether
-   * it is the new winner of its key. It is an orphan then.
-   */
-  rescue(replica: Replica, entry: Entry): boolean {
-    const write = this.takesBack ? this.read(entry) : undefined;
-    const winner = () => this.current(replica).get(entry.key)?.winner;
-    if (write?.signed === undefined || isSameSignature(winner(), write)) return false;
-    this.decide(replica, entry.key, [write]);
-    if (!isSameSignature(winner(), write)) return false;
-    replica.notifyKey(entry.key);
-    return true;
+    return this.read(entry) !== undefined;
   }
 
   /**
@@ -328,53 +224,29 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
    */
   readonly kept = (replica: Replica, self: NodeId, entries: readonly Entry[]): ToWrite[] =>
     entries.flatMap((entry) => {
-      const [removed] = this.allowed(replica, [this.read(entry) ?? []].flat());
+      const removed = this.read(entry);
       if (removed === undefined) return [];
-      // Other tables are judged by this one before the copies are written.
-      if (removed.signed) this.decide(replica, entry.key, [removed]);
-      const stored = this.storedWrites(replica, entry.key).filter(({ by }) => by !== removed.by);
-      const others = this.allowed(replica, stored);
+
+      const others = this.validWrites(replica, entry.key).filter(({ by }) => by !== removed.by);
       const rivals = strongestFirst([...others, removed]);
       if (others.some((one) => isSameWrite(one, removed)) || !rivals.includes(removed)) return [];
+
       // This Pi has one entry for the key. If its own write counts too, the stronger one stays.
       const both = [removed, ...others.filter(({ by }) => by === self)];
       const [stays = removed] = rivals.filter((one) => both.includes(one));
-      if (stays.signed) return [{ key: entry.key, value: stays.bytes }];
       const { seen, below } = replacing(both);
-      const { stamp, version, value: json, who, origin } = stays;
-      const copyOf = origin === self ? undefined : keyOfNodeId(origin);
-      const value = writeRecord.encode({ ...stamp, version, seen, below, json, who, copyOf });
-      return [{ key: entry.key, value }];
+      return [{ key: entry.key, value: encodeCopy({ ...stays, seen, below }, self) }];
     });
 
-  private vouch(
-    context: WriteContext,
-    key: K,
-    json: string | undefined,
-    who: string | undefined,
-  ): Result<void, WriteRefusal> {
-    const { mesh, replica, clock } = context;
-    const entryKey = this.entryKey(key);
-    const valid = this.parse(entryKey, json);
-    if (!valid.ok) return valid;
-    mesh.mergeFormerIncarnation();
-    if (!this.writers.visitor?.(replica, valid.value)) return err(notAllowed(entryKey));
-    const value = writeRecord.encode({
-      ...replica.tick(clock.wallMs()),
-      ...replacing(this.knownWrites(replica, entryKey)),
-      json,
-      who: who !== undefined && utf8(who).length <= WHO_BYTES_MAX ? who : undefined,
-    });
-    return this.writeForGuest(context, key, value);
+  /** The same write as in an entry, for `self` to store as its own. Undefined if it is invalid. */
+  copyOf(entry: Entry, self: NodeId): ToWrite | undefined {
+    const write = this.read(entry);
+    return write && { key: entry.key, value: encodeCopy(write, self) };
   }
 
-  /** Writes for a link or a visitor. The last part of a Pi's space is for administrators. */
-  private writeForGuest(context: WriteContext, key: K, value: Uint8Array) {
-    const own = context.replica.state(context.self);
-    const isFull = own?.hasRoom(this.entryKey(key), value.length, SHARES.guests) === false;
-    return isFull
-      ? err(explainWriteFailure("too-many"))
-      : this.write(context, key, value, "durable");
+  /** The key and the value in one entry, whether it wins or not. Undefined if it is invalid. */
+  writtenIn(entry: Entry): Written<K, V> | undefined {
+    return this.has(entry.key) ? this.read(entry)?.shown : undefined;
   }
 
   /** Checks the key of an entry, and its value as JSON. The error is for the writer. */
@@ -406,171 +278,63 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     }
   }
 
-  private readonly read = oncePer(
-    (entry: Pick<Entry, "origin" | "key" | "value">): Parsed<K, V> | undefined => {
-      const stored = decodeWrite(entry);
-      if (stored === undefined) return undefined;
-      const parsed = this.parse(entry.key, stored.value);
-      return { ...stored, written: parsed.ok ? parsed.value : undefined };
-    },
-  );
+  /** Returns undefined if the entry is deleted, or if its key or its value is invalid. */
+  private readonly read = oncePer((entry: Entry): ValidWrite<K, V> | undefined => {
+    const stored = decodeWrite(entry);
+    const parsed = stored && this.parse(entry.key, stored.value);
+    if (stored === undefined || !parsed?.ok) return undefined;
 
-  /** The writes that readers apply. Every write is judged here, and nowhere else. */
-  private allowed(replica: Replica, writes: readonly Parsed<K, V>[]): Allowed<K, V>[] {
-    return writes.flatMap((write) => {
-      const { written, by, stamp } = write;
-      if (written === undefined) return [];
+    const { origin, version, stamp, by, author } = stored;
+    const id = `${origin} ${version} ${stamp.wallMs} ${stamp.counter}`;
+    return { ...stored, shown: { ...parsed.value, id, by, author, wallMs: stamp.wallMs } };
+  });
 
-      const author = write.signed && this.writers.author(replica, write.signed.signer, written);
-      const outlasts = author === undefined && this.writers.outlastsAccess?.(written);
-      const signed = outlasts ? undefined : write.signed;
-      const isAllowed = signed
-        ? author !== undefined && !isHeldBack(replica, signed) && isGenuine(replica, signed)
-        : outlasts || this.writers.visitor?.(replica, written);
-      if (!isAllowed) return [];
-
-      const who = author?.name ?? write.who;
-      const shown = { ...written, by, author, who, wallMs: stamp.wallMs, signed };
-      return { ...write, signed, shown };
-    });
+  private entriesOf(replica: Replica, entryKey: string): Entry[] {
+    return [...replica.origins()].flatMap(({ held }) => held.get(entryKey)?.entry ?? []);
   }
 
-  private entryKeys(replica: Replica): string[] {
-    return [...replica.origins()].flatMap(({ keys }) => [...keys.of(this.name)]);
-  }
-
-  private storedWrites(replica: Replica, entryKey: string): Parsed<K, V>[] {
-    return [...replica.origins()].flatMap(({ held }) => {
-      const entry = held.get(entryKey)?.entry;
-      return (entry && this.read(entry)) ?? [];
-    });
-  }
-
-  /** The stored writes of a key, and its winner if that is an orphan. */
-  private knownWrites(replica: Replica, entryKey: string): Parsed<K, V>[] {
-    const winner = this.current(replica).get(entryKey)?.winner;
-    const isOrphan = winner !== undefined && this.indexOf(replica).orphans.has(entryKey);
-    return [...this.storedWrites(replica, entryKey), ...(isOrphan ? [winner] : [])];
+  private validWrites(replica: Replica, entryKey: string): ValidWrite<K, V>[] {
+    return this.entriesOf(replica, entryKey).flatMap((entry) => this.read(entry) ?? []);
   }
 
   /** The results by the keys of their entries. Only keys that changed are decided again. */
   private current(replica: Replica): ReadonlyMap<string, Decided<K, V>> {
     const index = this.indexOf(replica);
-    const { changed, decided, causes } = index;
-    // Junk in another register changes none of its winners, so it causes no work here.
-    for (const name of causes) {
-      causes.delete(name);
-      const other = registersOf(replica).get(name);
-      if (other === undefined) index.haveWritersChanged = true;
-      else other.current(replica);
-    }
-    if (index.haveWritersChanged) {
-      index.haveWritersChanged = false;
-      for (const key of [...this.entryKeys(replica), ...decided.keys()]) changed.add(key);
-    }
-    for (const entryKey of changed) {
-      changed.delete(entryKey);
-      this.decide(replica, entryKey, []);
-    }
-    return decided;
-  }
+    for (const entryKey of index.changed) {
+      index.changed.delete(entryKey);
+      index.sorted = undefined;
 
-  /** A signed winner stays in the race after its entry is gone, so its Pi can't undo it. */
-  private decide(replica: Replica, entryKey: string, gone: readonly Parsed<K, V>[]): void {
-    const index = this.indexOf(replica);
-    const stored = this.allowed(replica, this.storedWrites(replica, entryKey));
-    const before = index.decided.get(entryKey)?.winner;
-    const candidates = [...gone, ...(before === undefined ? [] : [before])];
-    const orphans = this.allowed(
-      replica,
-      candidates.filter((one) => one.signed && !stored.some((held) => isSameSignature(held, one))),
-    );
-    const [winner, ...losers] = strongestFirst([...stored, ...orphans]);
-    index.sorted = undefined;
-    if (winner && orphans.includes(winner)) index.orphans.set(entryKey, winner.bytes);
-    else index.orphans.delete(entryKey);
-    if (winner?.bytes !== before?.bytes && !(before && isSameSignature(winner, before))) {
-      for (const other of registersOf(replica).values()) {
-        if (other.writers.dependsOn(entryKey)) other.indexOf(replica).haveWritersChanged = true;
+      const writes = strongestFirst(this.validWrites(replica, entryKey));
+      const [winner, ...concurrent] = writes.map(({ shown }) => shown);
+      if (winner === undefined) {
+        index.decided.delete(entryKey);
+        continue;
       }
+
+      const { value } = winner;
+      const row = value === undefined ? undefined : { ...winner, value, concurrent };
+      index.decided.set(entryKey, { winner, row });
     }
-    if (winner === undefined) return void index.decided.delete(entryKey);
-    const { shown } = winner;
-    const concurrent = losers.filter((one) => stored.includes(one)).map((one) => one.shown);
-    const row =
-      shown.value === undefined ? undefined : { ...shown, value: shown.value, concurrent };
-    index.decided.set(entryKey, { winner, row });
+    return index.decided;
   }
 
   private readonly indexOf = oncePer((replica: Replica): RowIndex<K, V> => {
-    const index: RowIndex<K, V> = {
-      changed: new Set(),
-      causes: new Set(),
-      haveWritersChanged: true,
-      decided: new Map(),
-      orphans: new Map(),
-      sorted: undefined,
-    };
-    replica.onKeyChange([this], (key) => {
-      if (this.has(key)) index.changed.add(key);
-      if (this.writers.dependsOn(key)) index.causes.add(tableNameOf(key));
-    });
-    registersOf(replica).set(this.name, this as AnyRegister);
-    return index;
+    const changed = new Set([...replica.origins()].flatMap(({ keys }) => [...keys.of(this.name)]));
+    replica.onKeyChange([this], (key) => changed.add(key));
+    return { changed, decided: new Map(), sorted: undefined };
   });
 }
 
 interface RowIndex<K, V> {
   readonly changed: Set<string>;
-  /** The tables behind `writers` that have new entries. */
-  readonly causes: Set<string>;
-  haveWritersChanged: boolean;
   readonly decided: Map<string, Decided<K, V>>;
-  /** The signed winners that no entry holds any more, by key. */
-  readonly orphans: Map<string, Uint8Array>;
   sorted: readonly RegisterRow<K, V>[] | undefined;
 }
 
-/** The registers that were read from a replica, by their names. */
-const registersOf = oncePer((_: Replica) => new Map<string, AnyRegister>());
-
-/**
- * The signers whom this Pi is about to remove, each with the signatures that still count, by the
- * keys of their entries. See `office/access/holds.ts`.
- */
-export const heldSigners = oncePer((_: Replica) => new Map<NodeId, Map<string, Uint8Array>>());
-
-function isHeldBack(replica: Replica, { signer, key, signature }: SignedChange): boolean {
-  const counting = heldSigners(replica).get(signer);
-  return counting !== undefined && !equalBytes(counting.get(key) ?? new Uint8Array(), signature);
-}
-
-const verified = new WeakMap<SignedChange, boolean>();
-
-/** Whether the signer signed this change for the replica's office. Each is verified only once. */
-function isGenuine(replica: Replica, change: SignedChange): boolean {
-  const { signatures, hash } = replica.ports;
-  if (signatures === undefined) return false;
-  const isSigned =
-    verified.get(change) ??
-    signatures.verify(
-      change.signer,
-      bytesToSign(signatures.office, change, valueHash(change, hash)),
-      change.signature,
-    );
-  verified.set(change, isSigned);
-  return isSigned;
-}
-
-type MaybeSigned = Pick<StoredWrite, "signed">;
-
-function isSameSignature(left: MaybeSigned | undefined, right: MaybeSigned): boolean {
-  if (left?.signed === undefined || right.signed === undefined) return false;
-  return equalBytes(left.signed.signature, right.signed.signature);
-}
-
-export function notAllowed(entryKey: string): WriteRefusal {
-  return { status: 403, detail: `you may not change ${entryKey}: sign in as an administrator` };
+function encodeCopy(write: StoredWrite, self: NodeId): Uint8Array {
+  const { stamp, version, seen, below, value: json, author, origin } = write;
+  const copyOf = origin === self ? undefined : keyOfNodeId(origin);
+  return writeRecord.encode({ ...stamp, version, seen, below, json, author, copyOf });
 }
 
 function invalid(

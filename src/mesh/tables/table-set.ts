@@ -3,7 +3,7 @@ import type { Urgency } from "#base/service";
 import type { Millis } from "#base/time/time";
 import type { Entry } from "../protocol/replica/entry.ts";
 import { tableNameOf } from "../protocol/replica/keys-by-table.ts";
-import type { Replica, Withdrawal } from "../protocol/replica/replica.ts";
+import type { Redaction, Replica } from "../protocol/replica/replica.ts";
 import { type AnyRegister, Register } from "./register.ts";
 import type { Table, ToWrite } from "./table.ts";
 
@@ -12,7 +12,7 @@ import type { Table, ToWrite } from "./table.ts";
  * from a newer version, is stored and forwarded unchanged, and goes with its Pi.
  */
 export class TableSet {
-  readonly withdrawal: Withdrawal;
+  readonly redaction: Redaction;
   readonly registers: readonly AnyRegister[];
   /** The registers that declare `isPrivate`. */
   readonly privateRegisters: readonly AnyRegister[];
@@ -26,14 +26,9 @@ export class TableSet {
     }
     this.registers = all.filter((table) => table instanceof Register);
     this.privateRegisters = this.registers.filter(({ privateKeys }) => privateKeys);
-    this.withdrawal = {
-      reachOf: (key) => {
-        const table = this.registerOf(key);
-        if (table === undefined) return "none";
-        if (this.privateRegisters.some(({ writers }) => writers.dependsOn(key))) return "all";
-        return table.isPrivate(key) ? "same key" : "none";
-      },
-      covers: (entry, replica) => this.registerOf(entry.key)?.isWithdrawn(entry, replica) === true,
+    this.redaction = {
+      isCausedBy: (key) => this.registerOf(key)?.isPrivate(key) === true,
+      covers: (entry, replica) => this.registerOf(entry.key)?.isRedacted(entry, replica) === true,
     };
   }
 
@@ -49,10 +44,7 @@ export class TableSet {
 
   /** The live lists that new entries change, and whether somebody waits for that. */
   changeOf(entries: readonly Entry[]): { readonly lists: Set<string>; readonly urgency: Urgency } {
-    const changed = entries.flatMap(({ key }) =>
-      this.registerOf(key) ? this.all.filter((one) => one.isChangedBy(key)) : (this.of(key) ?? []),
-    );
-    const lists = new Set(changed.flatMap((table) => table.lists));
+    const lists = new Set(entries.flatMap(({ key }) => this.of(key)?.lists ?? []));
     const isRoutine = entries.every((entry) => this.of(entry.key)?.isRoutine?.(entry));
     return { lists, urgency: isRoutine ? "routine" : "urgent" };
   }
@@ -62,9 +54,9 @@ export class TableSet {
     return entry.value === undefined || this.of(entry.key)?.isValid(entry) !== false;
   }
 
-  /** Whether a key removes or revokes something. This node can write such a key at any time. */
-  takesBack(key: string): boolean {
-    return this.of(key)?.takesBack === true;
+  /** Whether this node can write a key even when it is full. */
+  usesReserve(key: string): boolean {
+    return this.of(key)?.usesReserve === true;
   }
 
   /** The value to write again after a restart of the process; undefined drops the key. */

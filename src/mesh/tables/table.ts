@@ -22,8 +22,8 @@ export interface Table {
   readonly name: string;
   /** The live lists that change with it. */
   readonly lists: readonly string[];
-  /** Whether its rows remove or revoke something. A full node can still write them. */
-  readonly takesBack?: boolean | undefined;
+  /** Whether a full node can still write its rows, because revoking something depends on them. */
+  readonly usesReserve?: boolean | undefined;
   /** Whether an entry with this key can change the table's rows. */
   isChangedBy(entryKey: string): boolean;
   isValid(entry: Entry): boolean;

@@ -1,85 +1,100 @@
 import type { Change } from "#base/change";
 import { err, ok, type Result } from "#base/result";
-import type { Caller, RequestSender } from "#feature/caller";
+import type { Author } from "#feature/author";
+import type { Caller, CallingHost, RequestSender, Rights } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
-import { administrator, linkTable } from "#feature/writers";
+import type { Requester } from "#feature/permission";
 import { peopleFeature } from "../people/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { carryChanges, hasEnded, LINK_ENDED, signHere, vouchFor } from "./changes.ts";
-import { Holds } from "./holds.ts";
-import { Recovery } from "./recovery.ts";
+import { prepareChanges, storeChanges } from "./changes.ts";
+import { parseBearer } from "./credentials.ts";
+import { PasswordChecks } from "./password-checks.ts";
+import { sessionRights } from "./sessions.ts";
+import { FirstSetup } from "./setup.ts";
+import { tokenRights } from "./tokens.ts";
 import { VisitorLimits } from "./visitor-limits.ts";
-
-type Rights = Pick<Caller, "kind" | "role" | "name" | "link" | "signer">;
 
 /** Decides what the sender of a request may do. */
 export class Access {
-  readonly recovery: Recovery;
-  readonly holds: Holds;
+  readonly passwords: PasswordChecks;
+  readonly setup: FirstSetup;
   private readonly limits = new VisitorLimits();
 
-  constructor(private readonly context: FeatureContext) {
-    this.recovery = context.run(new Recovery(context));
-    this.holds = context.run(new Holds(context));
+  constructor(readonly context: FeatureContext) {
+    this.passwords = new PasswordChecks(context);
+    this.setup = context.run(new FirstSetup(context, this.passwords));
   }
 
-  /** The office's setting for people on its own network who have no link. */
+  /** The office's setting for people on its own network who have no token. */
   get visitors(): "use" | "view" | "none" {
     return this.context.use(settingsFeature).now.access.visitors;
   }
 
-  /** The error says why the sender's key does not count. */
+  /** Identifies the sender of a request. The error says why its token is not accepted. */
   callerOf(sender: RequestSender): Result<Caller> {
     const rights = this.rightsOf(sender);
     if (!rights.ok) return rights;
+
     const caller: Caller = {
       ...sender,
       ...rights.value,
       host: () => this.context.use(peopleFeature).hostOf(sender),
+      author: async () => authorOf(caller, await caller.host()),
       change: (changes) => this.change(caller, changes),
+      check: async (changes) => {
+        prepareChanges(this.context, changes, this.requesterOf(caller, await caller.host()));
+      },
     };
     return ok(caller);
   }
 
-  private rightsOf({ key, from }: RequestSender): Result<Rights> {
-    const { context } = this;
-    if (key === undefined) {
+  private rightsOf({ bearer, from }: RequestSender): Result<Rights> {
+    if (bearer === undefined) {
+      if (from === "socket") return ok({ kind: "root", role: "admin" });
       if (from === "elsewhere") return ok({ kind: "stranger", role: "none" });
-      if (from !== "socket") return ok({ kind: "visitor", role: this.visitors });
-      const signer = context.recoveryKey.read()?.signer;
-      if (signer === undefined) return ok({ kind: "root", role: this.visitors });
-      return ok({ kind: "root", role: "administrator", signer });
+      return ok({ kind: "visitor", role: this.visitors });
     }
-    const person = administrator(context.replica, key);
-    if (person) return ok({ kind: "administrator", role: "administrator", name: person.name });
-    const link = linkTable.get(context.replica, key);
-    if (link === undefined) {
-      return err(
-        "the name or the password is wrong, or the link was revoked: ask an administrator",
-      );
+
+    const claimed = parseBearer(bearer);
+    if (claimed === undefined) {
+      return err("This is not a valid token. Check that you copied all of it.");
     }
-    if (hasEnded(context, key)) return err(LINK_ENDED);
-    return ok({ kind: "link", role: link.role, name: link.name, link });
+    if (claimed.kind === "session") return sessionRights(this.context, bearer);
+    return tokenRights(this.context, claimed.id, bearer);
   }
 
-  private async change(caller: Caller, asked: readonly Change[]): Promise<void> {
+  private async change(caller: Caller, changes: readonly Change[]): Promise<void> {
     const { context } = this;
-    // Only the last change of a key would stay, so the others are not signed and stored.
-    const changes = [...new Map(asked.map((change) => [change.key, change])).values()];
-    const { signer, kind, ip } = caller;
-    const host = await caller.host();
-    if (signer) return carryChanges(context, signHere(context, signer, changes), host);
-    if (caller.key !== undefined) {
-      throw new Refused(400, "this Pi can't sign for you: send a signed change to /v1/changes");
+    // Nothing is awaited for an administrator, so no other request can come between an operation's
+    // own checks and its write.
+    const host = caller.role === "admin" ? undefined : await caller.host();
+    context.mesh.mergeFormerIncarnation();
+    const requester = this.requesterOf(caller, host);
+
+    if (requester.kind === "visitor") {
+      const from = host ?? (caller.ip === undefined ? {} : { ip: caller.ip });
+      if (!this.limits.take(changes.length, from, context.clock.monotonicMs())) {
+        throw new Refused(429, "You have made too many changes. Try again in a minute.");
+      }
     }
-    if (caller.role !== "use") {
-      throw new Refused(401, "you may not change this here: use a link, or sign in");
-    }
-    const from = host ?? (ip === undefined ? {} : { ip });
-    if (kind !== "root" && !this.limits.take(changes.length, from, context.clock.monotonicMs())) {
-      throw new Refused(429, "too many changes: try again in a minute");
-    }
-    vouchFor(context, changes, { host, ip: ip ?? "127.0.0.1" });
+
+    const prepared = prepareChanges(context, changes, requester);
+    storeChanges(context, prepared, requester, authorOf(caller, host));
   }
+
+  /** Reads the rights again, because a slow request can outlast the token that it started with. */
+  private requesterOf(sender: RequestSender, host: CallingHost | undefined): Requester {
+    const rights = this.rightsOf(sender);
+    if (!rights.ok) throw new Refused(401, rights.error);
+    return { ...rights.value, host };
+  }
+}
+
+function authorOf(caller: Caller, host: CallingHost | undefined): Author {
+  const { kind, name = "", administrator, credential, ip = "127.0.0.1" } = caller;
+  if (kind === "root") return { kind, name: "root" };
+  if (kind === "administrator") return { kind, name, id: administrator };
+  if (kind === "token") return { kind, name, id: credential };
+  return { kind: "visitor", name: host?.owner === undefined ? ip : host.mac };
 }

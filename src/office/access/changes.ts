@@ -1,217 +1,106 @@
-// Stores the changes that people ask this Pi for. Each function throws `Refused`.
+// Checks and stores the changes of a request. This is the only place that authorises a change:
+// other Pis accept the resulting entries like any others, and never look at the author's rights.
 
-import { equalBytes } from "#base/bytes/bytes";
-import {
-  AHEAD_MS_MAX,
-  bytesToSign,
-  type Change,
-  SALT_BYTES,
-  type SignedChange,
-  type Signer,
-  valueHash,
-  withRevocations,
-} from "#base/change";
-import { groupBy } from "#base/group-by";
-import type { NodeId } from "#base/id";
+import type { Change } from "#base/change";
 import { err } from "#base/result";
-import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
-import type { CallingHost } from "#feature/caller";
-import type { ChangeAsker, FeatureContext } from "#feature/feature";
+import type { Author } from "#feature/author";
+import type { FeatureContext } from "#feature/feature";
 import { orRefuse, Refused } from "#feature/operation";
-import { administrator, linkTable } from "#feature/writers";
-import { type AnyRegister, heldSigners, notAllowed } from "#mesh/tables/register";
-import { encodeSigned } from "#mesh/tables/register-write";
+import type { Requester } from "#feature/permission";
+import type { AnyRegister, Written } from "#mesh/tables/register";
 import { explainWriteFailure } from "#mesh/tables/table";
-import { wallMsForEnds } from "../nodes/office-clock.ts";
-import { visitorAddress } from "../people/phones.ts";
-import { logWrites } from "./log.ts";
-import { checkReserve, checkShare } from "./stored-shares.ts";
+import { type AuditedChange, writeAuditEvents } from "./audit-log.ts";
+import { checkQuota } from "./quotas.ts";
 
-export const LINK_ENDED = "this link has ended, or no Pi knows the time: ask an administrator";
-
-/** Checks all changes, and then stores them in their order. */
-export function carryChanges(
-  context: FeatureContext,
-  changes: readonly SignedChange[],
-  host?: CallingHost,
-): void {
-  if (changes.some(({ version }) => version > context.clock.wallMs() + AHEAD_MS_MAX)) {
-    throw new Refused(422, "the version of a change is far in the future: check your clock");
-  }
-  const writes = checked(context, changes);
-  checkReserve(context, changes);
-  const values = writes.map(({ value }, at) => ({ key: changes[at]?.key ?? "", value }));
-  askFeatures(context, values, { author: writes[0]?.author, host });
-  // A change that is played again is no news.
-  const before = changes.map(({ key }) => context.replica.get(context.self, key)?.entry);
-  store(context, withinShares(context, changes));
-  const keys = changes.map(({ key }) => key);
-  logWrites(
-    context,
-    keys.filter((key, at) => context.replica.get(context.self, key)?.entry !== before[at]),
-  );
+/** A valid change with its table. */
+interface PreparedChange extends Change {
+  readonly table: AnyRegister;
+  readonly written: Written<unknown, unknown>;
 }
-
-/** A new signature for the change of a key that has the version `was`. */
-type NewSignature = Pick<SignedChange, "key" | "version" | "signer" | "signature"> & {
-  readonly was: number;
-};
 
 /**
- * Stores the changes that are in force for these keys once more, with another signature. It skips
- * keys that somebody else changed meanwhile. Returns the keys for which this Pi has no room: to
- * refuse those would let an administrator prevent her removal by filling the Pis.
+ * Checks changes as a whole, and returns them after the changes that they imply. It stores nothing.
+ * Throws `Refused`: 401 or 403 without permission, 422 for an invalid value, or a feature's error.
  */
-export function carryAgain(context: FeatureContext, again: readonly NewSignature[]): string[] {
-  const { mesh, replica, self } = context;
-  mesh.mergeFormerIncarnation();
-  const copies = again.flatMap(({ was, ...one }) => {
-    const table = registerOf(context, one.key);
-    const signed = table.winner(replica, one.key)?.signed;
-    if (signed?.version !== was) return [];
+export function prepareChanges(
+  context: FeatureContext,
+  asked: readonly Change[],
+  requester: Requester,
+): readonly PreparedChange[] {
+  const features = [...context.features];
+  const changes = lastOfEachKey(asked).map((change) => prepared(context, change));
 
-    const change = { ...signed, ...one };
-    const checked = table.check(context, change);
-    // A version that is too far ahead gets a lower one. It wins once the held one stops counting.
-    const mayLose = one.version < was && heldSigners(replica).has(signed.signer);
-    if (!checked.ok && !(checked.error.status === 409 && mayLose)) orRefuse(checked);
-    const value = encodeSigned(change);
-    return value ? { key: one.key, value, former: signed } : [];
-  });
+  // The features come before the general permissions, because their errors are more helpful.
+  const parsed = changes.map(({ key, written }) => ({ key, value: written.value }));
+  for (const [declared, feature] of features) declared.checkChanges?.(parsed, feature, requester);
+  if (requester.role !== "admin") checkPermissions(context, changes, requester);
 
-  for (const { key, former } of copies) heldSigners(replica).get(former.signer)?.delete(key);
-  const saved = mesh.writeTogether(() => mesh.writeCopies(copies));
-  if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
-  const stored = (key: string) => replica.get(self, key)?.entry.value ?? new Uint8Array();
-  const lost = copies.filter(({ key, value }) => !equalBytes(stored(key), value));
-
-  // These go on counting until the removal, so that a second attempt finds them too.
-  for (const { key, former } of lost)
-    heldSigners(replica).get(former.signer)?.set(key, former.signature);
-  return lost.map(({ key }) => key);
+  const implied = features.flatMap(
+    ([declared, feature]) => declared.impliedChanges?.(parsed, feature) ?? [],
+  );
+  return [...implied.map((change) => prepared(context, change)), ...changes];
 }
 
-/** Signs changes with a key that this Pi has: the recovery key, or the secret of a script. */
-export function signHere(
+/** Stores prepared changes in their order, and records them in the audit log. Throws `Refused`. */
+export function storeChanges(
   context: FeatureContext,
-  signer: Signer,
-  changes: readonly Change[],
-): SignedChange[] {
-  const { meshId, hash, clock } = context;
-  return withRevocations(changes, signer.id).map(({ key, value }) => {
-    const { after, order } = registerOf(context, key).nextOrder(context, key);
-    const version = Math.max(after + 1, Math.floor(clock.wallMs()));
-    // Without the private key, nobody can guess a signature that is never shown.
-    const secret = signer.sign(bytesToSign(meshId, { key: `salt ${key}`, version, order }, order));
-    const salt = hash(secret).slice(0, SALT_BYTES);
-    const unsigned = { key, json: jsonOf(value), salt, version, order };
-    const signature = signer.sign(bytesToSign(meshId, unsigned, valueHash(unsigned, hash)));
-    return { ...unsigned, signer: signer.id, signature };
-  });
-}
-
-/** Checks all changes of a visitor, and then stores them in this Pi's name. */
-export function vouchFor(
-  context: FeatureContext,
-  changes: readonly Change[],
-  { host, ip }: { readonly host: CallingHost | undefined; readonly ip: string },
+  all: readonly PreparedChange[],
+  requester: Requester,
+  author: Author,
 ): void {
-  context.mesh.mergeFormerIncarnation();
-  const writes = changes.map(({ key, value }) => {
-    if (registerOf(context, key).writers.visitor) return parsedChange(context, { key, value });
-    throw new Refused(401, notAllowed(key).detail);
-  });
-  const who = visitorAddress(host, ip);
-  askFeatures(context, writes, { author: undefined, host, who });
-  for (const { table, key, written } of writes) {
-    if (table.writers.visitor?.(context.replica, written)) continue;
-    throw new Refused(401, notAllowed(key).detail);
-  }
-  const sizes = writes.flatMap(({ key, value }) =>
-    value === undefined ? [] : { key, bytes: JSON.stringify(value).length },
+  const { mesh, replica } = context;
+  const isAdministrator = requester.role === "admin";
+  // Storing the deletion of a missing row would let anybody fill a Pi with deletions.
+  const changes = all.filter(
+    ({ table, written }) =>
+      isAdministrator || written.value !== undefined || table.row(replica, written.key),
   );
-  checkShare(context, "visitors", sizes);
-  for (const { table, key, written } of writes) {
-    const before = context.replica.get(context.self, key)?.entry;
-    if (written.value === undefined) orRefuse(table.deleteAsVisitor(context, written.key, who));
-    else orRefuse(table.setAsVisitor(context, written.key, written.value, who));
-    if (context.replica.get(context.self, key)?.entry !== before) logWrites(context, [key]);
+  if (!isAdministrator) checkQuota(context, author, changes);
+
+  const stored: AuditedChange[] = [];
+  const store = ({ table, key, value, written }: PreparedChange) => {
+    const before = table.get(replica, written.key);
+    orRefuse(table.set(context, written.key, value, author));
+    stored.push({ table, key, value, before });
+  };
+
+  // The first change finds out whether the disk works. The others share one write to it.
+  const [first, ...rest] = changes;
+  try {
+    if (first !== undefined) store(first);
+    if (rest.length === 0) return;
+
+    const saved = mesh.writeTogether(() => rest.forEach(store));
+    if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
+  } finally {
+    writeAuditEvents(context, isAdministrator ? "administrators" : "others", author, stored);
   }
 }
 
-/** Checks changes without storing them. Returns the keys that have another value now. */
-export function keysToChange(context: FeatureContext, changes: readonly Change[]): string[] {
-  const writes = changes.map((change) => parsedChange(context, change));
-  // With an author, a feature may prepare for the write.
-  askFeatures(context, writes, { author: undefined, host: undefined });
-  return writes.flatMap(({ table, key, value }) =>
-    jsonOf(table.winner(context.replica, key)?.value) === jsonOf(value) ? [] : key,
-  );
+function lastOfEachKey(changes: readonly Change[]): Change[] {
+  return [...new Map(changes.map((change) => [change.key, change])).values()];
 }
 
-function parsedChange(context: FeatureContext, { key, value }: Change) {
-  const table = registerOf(context, key);
-  const written = orRefuse(table.parse(key, jsonOf(value)));
-  return { table, key, value: written.value, written };
-}
-
-/** Whether a key is that of a link that has ended. Without a set clock, every end has passed. */
-export function hasEnded(context: FeatureContext, key: NodeId): boolean {
-  const endsMs = linkTable.get(context.replica, key)?.endsMs ?? null;
-  // Any administrator can make a link with any key, also with that of the owner.
-  if (endsMs === null || administrator(context.replica, key)) return false;
-  const nowMs = wallMsForEnds(context);
-  return nowMs >= endsMs || nowMs < CLOCK_SET_S * SECOND_MS;
-}
-
-export function registerOf({ mesh }: FeatureContext, key: string): AnyRegister {
+function prepared({ mesh }: FeatureContext, { key, value }: Change): PreparedChange {
   const table = mesh.tables.registerOf(key);
-  if (table === undefined) throw new Refused(422, `${key} is nothing that people can change`);
-  return table;
+  if (table === undefined) throw new Error(`No register has the key ${key}.`);
+
+  const json = value === undefined ? undefined : JSON.stringify(value);
+  return { table, key, value, written: orRefuse(table.parse(key, json)) };
 }
 
-function checked(context: FeatureContext, changes: readonly SignedChange[]) {
-  context.mesh.mergeFormerIncarnation();
-  return changes.map((change) => {
-    if (hasEnded(context, change.signer)) throw new Refused(403, LINK_ENDED);
-    return orRefuse(registerOf(context, change.key).check(context, change));
-  });
-}
-
-/** Leaves out a link's deletions of nothing, and refuses more than its share. */
-function withinShares(context: FeatureContext, changes: readonly SignedChange[]): SignedChange[] {
-  const { replica } = context;
-  const isOfLink = ({ signer }: SignedChange) => administrator(replica, signer) === undefined;
-  const written = new Set(changes.flatMap(({ key, json }) => (json === undefined ? [] : key)));
-  const hasValue = (key: string) =>
-    written.has(key) || registerOf(context, key).winner(replica, key)?.value !== undefined;
-  const kept = changes.filter((one) => !isOfLink(one) || hasValue(one.key));
-
-  for (const [link, own] of groupBy(kept.filter(isOfLink), ({ signer }) => signer)) {
-    const sizes = own.map((one) => ({ key: one.key, bytes: encodeSigned(one)?.length ?? 0 }));
-    checkShare(context, link, sizes);
-  }
-  return kept;
-}
-
-/** The first change finds out whether the disk works. The others share one write to it. */
-function store(context: FeatureContext, [first, ...rest]: readonly SignedChange[]): void {
-  const carry = (change: SignedChange) =>
-    orRefuse(registerOf(context, change.key).carry(context, change));
-  if (first !== undefined) carry(first);
-  if (rest.length === 0) return;
-  const saved = context.mesh.writeTogether(() => rest.forEach(carry));
-  if (!saved.ok) orRefuse(err(explainWriteFailure(saved.error)));
-}
-
-function askFeatures(
-  { features }: FeatureContext,
-  changes: readonly Change[],
-  asker: ChangeAsker,
+function checkPermissions(
+  { features, replica }: FeatureContext,
+  changes: readonly PreparedChange[],
+  requester: Requester,
 ): void {
-  for (const [declared, feature] of features) declared.checkChanges?.(changes, feature, asker);
-}
+  const permissions = [...features.keys()].flatMap(({ permissions = [] }) => permissions);
+  const isAllowed = ({ table, written }: PreparedChange) =>
+    permissions.some((one) => one.table === table && one.allows(written, requester, replica));
+  if (changes.every(isAllowed)) return;
 
-function jsonOf(value: unknown): string | undefined {
-  return value === undefined ? undefined : JSON.stringify(value);
+  if (requester.kind === "token") {
+    throw new Refused(403, "This API token may not make this change. Ask an administrator.");
+  }
+  throw new Refused(401, "Visitors may not make this change. Sign in, or use an API token.");
 }

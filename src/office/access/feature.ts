@@ -1,28 +1,24 @@
-// Access: who may change what, and the one way in for changes.
+// Access: administrators, sessions, API tokens and the audit log.
 //
-// A person's browser or command line signs a change, and any Pi carries it. Every Pi checks it.
+// The Pi that receives a request checks the caller's permission once, and then stores the change as
+// its own entry. A stored value never depends on the current rights of its author.
 //
-// When a Pi dies, the changes that it carried stay. When a Pi withdraws one, another Pi copies it.
-// When the first Pi dies, the owner can still fetch the recovery key through the others.
+// When a Pi dies, its sessions and tokens keep working on all the others.
 
 import type { Feature } from "#feature/feature";
 import { Access } from "./access.ts";
-import { CarrierWatch } from "./carrier-watch.ts";
-import { lostChangeFaults } from "./lost-changes.ts";
 import { accessOperations } from "./operations.ts";
+import { accessProblems } from "./problems.ts";
 import * as schemas from "./schemas.ts";
-import { RevokedKeySweep } from "./stored-shares.ts";
-import { logTable, ownerRequestTable } from "./tables.ts";
+import { ACCESS_TABLES } from "./tables.ts";
+import { impliedRevocations } from "./tokens.ts";
 
 export const accessFeature: Feature<Access> = {
-  tag: "Access and changes",
-  tables: [logTable, ownerRequestTable],
+  tag: "Accounts and API tokens",
+  tables: ACCESS_TABLES,
   schemas,
   operations: accessOperations,
-  create(context) {
-    context.run(new CarrierWatch(context), "before the mesh");
-    context.run(new RevokedKeySweep(context));
-    context.run({ faults: () => lostChangeFaults(context) });
-    return new Access(context);
-  },
+  impliedChanges: (changes, { context }) => impliedRevocations(changes, context.replica),
+  problems: (_, context) => accessProblems(context),
+  create: (context) => new Access(context),
 };

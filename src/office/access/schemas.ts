@@ -1,159 +1,184 @@
 import * as v from "valibot";
-import { type NodeId, parseNodeId } from "#base/id";
-import { described, list, nodeId, optionalField, time, word } from "#feature/fields";
-import { AUTHOR_KINDS } from "./shared/authors.ts";
-
-/** More don't fit into a request. */
-const CHANGES_MAX = 1_500;
-
-const some = <const S extends v.GenericSchema>(item: S) =>
-  v.pipe(v.array(item), v.maxLength(CHANGES_MAX));
-
-const entryKey = described(v.string(), "Such as target/lab/temperature.");
-const base64url = v.pipe(v.string(), v.regex(/^[\w-]*$/), v.description("Bytes as base64url."));
-const version = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-const json = v.optional(described(v.string(), "The value as JSON. Missing in a deletion."));
-const publicKey = v.pipe(
+import { utf8 } from "#base/bytes/bytes";
+import { ROLES } from "#feature/caller";
+import {
+  described,
   nodeId,
-  v.check((text) => parseNodeId(text) !== undefined, "an Ed25519 did:key"),
-  v.transform((text) => text as NodeId),
+  optionalField,
+  roomOfRequest,
+  time,
+  timeOfRequest,
+  word,
+} from "#feature/fields";
+import { floorOrBuilding } from "../rooms/schemas.ts";
+import { AUTHOR_KINDS } from "./shared/authors.ts";
+import { isLongEnough, PASSWORD_LENGTH_MAX, PASSWORD_LENGTH_MIN } from "./shared/passwords.ts";
+
+/** Administrators, passwords, sessions and API tokens have random ids of 64 bits. */
+export const ID_PATTERN = /^[0-9a-f]{16}$/;
+export const EXAMPLE_ID = "5f3a9c0e7b1d4286";
+
+const NAME_BYTES_MAX = 64;
+/** One line without invisible characters, and without spaces at its ends. */
+const NAME_PATTERN = /^[^\p{C}\p{Z}](?:(?:[^\p{C}\p{Z}]| )*[^\p{C}\p{Z}])?$/u;
+
+/** The name of an administrator or an API token. */
+export const accountName = v.pipe(
+  v.string(),
+  v.check(
+    (text) => utf8(text).length <= NAME_BYTES_MAX && NAME_PATTERN.test(text),
+    `Enter a name of up to ${NAME_BYTES_MAX} characters, without spaces at its start or end.`,
+  ),
+  v.metadata({ minLength: 1, maxLength: NAME_BYTES_MAX }),
 );
-const person = v.object({ name: v.string(), key: nodeId });
+
+// The messages of these schemas never repeat the input, because it may be a password.
+const enteredPassword = v.pipe(
+  v.string("The password must be a string."),
+  v.check(
+    (text) => [...text].length <= PASSWORD_LENGTH_MAX,
+    `A password can have at most ${PASSWORD_LENGTH_MAX} characters.`,
+  ),
+  v.metadata({ format: "password", maxLength: PASSWORD_LENGTH_MAX }),
+);
+const newPassword = v.pipe(
+  enteredPassword,
+  v.check(isLongEnough, `Choose a password with at least ${PASSWORD_LENGTH_MIN} characters.`),
+  v.metadata({ minLength: PASSWORD_LENGTH_MIN }),
+);
+const EXAMPLE_PASSWORD = "correct horse battery staple";
+
+/** The fields that say where an administrator, an API token or a join code came from. */
+export const creationFields = {
+  created_at: time,
+  created_by: v.object({
+    name: described(v.string(), "The name of the administrator or API token, or `root`."),
+    administrator: described(v.nullable(v.string()), "The id of the responsible administrator."),
+  }),
+  created_on: described(nodeId, "The Pi that received the request."),
+};
+
 const limits = {
-  room: described(v.nullable(v.string()), "The only room that the link can change."),
-  floor: described(v.nullable(v.string()), "The only floor that the link can change."),
-  ends: v.nullable(time),
+  room: described(v.nullable(v.string()), "The only room that the API token can change."),
+  floor: described(v.nullable(v.string()), "The only floor that the API token can change."),
+  expires_at: described(v.nullable(time), "This is null if it never expires."),
 };
 
 export const accessSchema = v.object({
-  office: described(nodeId, "The office's id: the public half of its recovery key."),
-  challenge: described(v.string(), "For signed requests to this Pi in the next minute."),
-  time: described(time, "The time that most Pis agree on. Links and join codes end by it."),
-  has_owner: v.boolean(),
-  setup_link: optionalField(v.string(), "Only for root on the first Pi, without an owner."),
+  office: described(nodeId, "The id of the office."),
+  time: described(time, "The time that most Pis agree on. Tokens and join codes expire by it."),
+  has_administrator: v.boolean(),
+  setup_link: optionalField(
+    v.string(),
+    "The link for creating the first administrator. Only root on the first Pi gets it.",
+  ),
   visitors: described(
     v.nullable(word(["use", "view", "none"])),
-    "The setting `access.visitors`. " +
-      "This and the next three are null or empty if you may not read the office.",
+    "The setting `access.visitors`. It is null if you may not read the office.",
   ),
-  recovery_key: described(
-    v.nullable(word(["unsaved", "saved"])),
-    "unsaved: it is still on the first Pi.",
-  ),
-  owner: v.nullable(person),
-  administrators: described(list(person), "The others."),
   you: v.object({
-    kind: word(["root", "administrator", "link", "visitor", "stranger"]),
-    role: word(["administrator", "use", "view", "push", "none"]),
+    kind: word(["root", "administrator", "token", "visitor", "stranger"]),
+    role: word([...ROLES, "none"]),
+    id: described(v.nullable(v.string()), "The id of the administrator or the API token."),
     name: v.nullable(v.string()),
-    is_owner: v.boolean(),
     ...limits,
   }),
 });
 export type AccessDocument = v.InferOutput<typeof accessSchema>;
 
-export const linkSchema = v.object({
-  ...person.entries,
-  role: word(["view", "use", "push"]),
-  ...limits,
-  is_ended: v.boolean(),
-  by: described(v.string(), "The administrator who made it."),
+export const administratorSchema = v.object({
+  id: v.string(),
+  name: v.string(),
+  ...creationFields,
 });
-export type LinkDocument = v.InferOutput<typeof linkSchema>;
+export type AdministratorDocument = v.InferOutput<typeof administratorSchema>;
 
-export const logSchema = v.object({
+export const newAdministratorBody = v.pipe(
+  v.strictObject({ name: accountName, password: newPassword }),
+  v.examples([{ name: "Bea", password: EXAMPLE_PASSWORD }]),
+);
+
+export const administratorBody = v.pipe(
+  v.strictObject({ name: accountName }),
+  v.examples([{ name: "Beatriz" }]),
+);
+
+export const passwordBody = v.pipe(
+  v.strictObject({
+    password: newPassword,
+    current_password: optionalField(enteredPassword, "Required to change your own password."),
+  }),
+  v.examples([{ password: EXAMPLE_PASSWORD }]),
+);
+
+export const setupBody = v.pipe(
+  v.strictObject({
+    code: described(v.string("The code must be a string."), "The code in the setup link."),
+    name: accountName,
+    password: newPassword,
+  }),
+  v.examples([{ code: "0".repeat(32), name: "Nora", password: EXAMPLE_PASSWORD }]),
+);
+
+export const signInBody = v.pipe(
+  v.strictObject({
+    name: v.pipe(v.string(), v.maxLength(2 * NAME_BYTES_MAX)),
+    password: enteredPassword,
+    stay_signed_in: optionalField(v.boolean(), "The session lasts 30 days instead of 12 hours."),
+  }),
+  v.examples([{ name: "Nora", password: EXAMPLE_PASSWORD }]),
+);
+
+export const sessionSchema = v.object({
+  id: v.string(),
+  administrator: v.object({ id: v.string(), name: v.string() }),
+  created_at: time,
+  expires_at: time,
+});
+export type SessionDocument = v.InferOutput<typeof sessionSchema>;
+
+const secret = described(v.string(), "Send this as a bearer token. It is only shown once.");
+
+export const newSessionSchema = v.object({ ...sessionSchema.entries, token: secret });
+export type NewSessionDocument = v.InferOutput<typeof newSessionSchema>;
+
+export const tokenSchema = v.object({
+  id: v.string(),
+  name: v.string(),
+  role: word(ROLES),
+  ...limits,
+  is_expired: v.boolean(),
+  ...creationFields,
+});
+export type TokenDocument = v.InferOutput<typeof tokenSchema>;
+
+export const newTokenSchema = v.object({ ...tokenSchema.entries, token: secret });
+export type NewTokenDocument = v.InferOutput<typeof newTokenSchema>;
+
+export const newTokenBody = v.pipe(
+  v.strictObject({
+    name: accountName,
+    role: v.picklist(ROLES, "The role must be view, use, push or admin."),
+    room: optionalField(roomOfRequest, "Limits a `use` or `push` token to one room."),
+    floor: optionalField(floorOrBuilding, "Limits a `use` or `push` token to one floor."),
+    expires_at: optionalField(v.nullable(timeOfRequest), "By default, the token never expires."),
+  }),
+  v.examples([{ name: "Wall screen", role: "view" }]),
+);
+export type NewToken = v.InferOutput<typeof newTokenBody>;
+
+export const auditEventSchema = v.object({
   time,
-  kind: described(word(AUTHOR_KINDS), "former: a key whose name is not known."),
+  kind: word(AUTHOR_KINDS),
   who: described(v.nullable(v.string()), "A name, or the address of a visitor."),
-  is_verified: described(
-    v.boolean(),
-    "Somebody signed it who may make this change. False: only the Pi says that it happened.",
-  ),
-  is_lost: optionalField(
-    v.boolean(),
-    "It ended with its writer's access, and nobody has set this key since.",
-  ),
   pi: nodeId,
   pi_name: v.string(),
-  key: entryKey,
+  key: described(v.string(), "What was changed, such as `target/lab/temperature`."),
   deleted: v.boolean(),
-  value: optionalField(v.unknown(), "Missing if it can hold a name or a secret."),
-  before: optionalField(v.unknown(), "The value that it replaced. null: none. Missing: unknown."),
+  value: optionalField(v.unknown(), "This is missing if the value can contain a secret."),
+  before: optionalField(
+    v.unknown(),
+    "The previous value. It is null if there was none, and missing if it was not recorded.",
+  ),
 });
-export type LogDocument = v.InferOutput<typeof logSchema>;
-
-export const setSchema = v.object({
-  key: entryKey,
-  deleted: v.boolean(),
-  signer: nodeId,
-  version,
-  order: base64url,
-  hash: base64url,
-  signature: base64url,
-  salt: optionalField(base64url, "Missing, like `json`, if the value can hold a secret."),
-  json,
-});
-export type SetDocument = v.InferOutput<typeof setSchema>;
-
-export const sealedKeySchema = v.object({ sealed: base64url });
-
-export const ownerBody = v.strictObject({
-  name: v.pipe(v.string(), v.minLength(1), v.maxLength(40)),
-  key: publicKey,
-  proof: v.pipe(base64url, v.maxLength(64)),
-});
-
-export const orderBody = v.pipe(
-  v.strictObject({ keys: some(entryKey) }),
-  v.examples([{ keys: ["target/meeting-room/temperature"] }]),
-);
-
-export const ordersSchema = v.object({
-  orders: v.array(v.object({ after: version, order: base64url })),
-});
-export type OrdersDocument = v.InferOutput<typeof ordersSchema>;
-
-const signature = { key: entryKey, version, signature: base64url };
-const held = optionalField(publicKey, "Refuse this unless the Pi still holds back this key.");
-const unsigned = v.strictObject({ key: entryKey, value: v.exactOptional(v.unknown()) });
-
-export const checkBody = v.pipe(
-  v.strictObject({ changes: v.array(unsigned) }),
-  v.examples([{ changes: [{ key: "room/lab", value: { floor: "2" } }] }]),
-);
-export const newKeysSchema = v.object({
-  keys: described(list(entryKey), "The keys that would change."),
-});
-
-export const changesBody = v.pipe(
-  v.union([
-    described(
-      v.strictObject({
-        changes: some(unsigned),
-      }),
-      "The Pi signs with the bearer's secret, or stores them as a visitor's. No value: delete.",
-    ),
-    v.strictObject({
-      signer: publicKey,
-      held,
-      changes: some(v.strictObject({ ...signature, json, order: base64url, salt: base64url })),
-    }),
-  ]),
-  v.examples([
-    { changes: [{ key: "target/meeting-room/temperature", value: { value: 21, before: null } }] },
-  ]),
-);
-
-export const againBody = v.strictObject({
-  signer: publicKey,
-  held,
-  changes: some(v.strictObject({ ...signature, was: described(version, "The version in force.") })),
-});
-export const lostKeysSchema = v.object({
-  lost: described(list(entryKey), "The keys for which this Pi has no room."),
-});
-export type LostKeysDocument = v.InferOutput<typeof lostKeysSchema>;
-
-export const holdBody = v.strictObject({
-  signers: described(some(publicKey), "The keys of administrators or links."),
-});
+export type AuditEventDocument = v.InferOutput<typeof auditEventSchema>;

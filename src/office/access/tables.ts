@@ -1,35 +1,163 @@
-import { bytes, optional, record, text, uint } from "#base/bytes/tlv";
+import * as v from "valibot";
+import { nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { WALL_MS_MAX } from "#base/time/time";
+import { ROLES } from "#feature/caller";
 import { KEY_BYTES_MAX } from "#mesh/protocol/replica/entry";
-import { keyOfParts, numberKey, wordKey } from "#mesh/tables/keys";
-import { nodeIdField, ownTable } from "#mesh/tables/own-table";
+import { keyOfParts, numberKey, textKey, wordKey } from "#mesh/tables/keys";
+import { ownTable } from "#mesh/tables/own-table";
+import { register } from "#mesh/tables/register";
+import { attributionRecord } from "#mesh/tables/register-write";
+import { accountName, EXAMPLE_ID, ID_PATTERN } from "./schemas.ts";
 
-/** The changes that each Pi remembers, of administrators and of everybody else. */
-export const LOG_SLOTS = 100;
-/** The requests for an owner that wait at one Pi. */
-export const REQUEST_SLOTS = 4;
-const WRITE_BYTES_MAX = 7_680;
+/** The number of sessions that one administrator can have. A new one replaces the oldest. */
+export const SESSION_SLOTS = 16;
+/** The number of audit events that each Pi keeps, once for administrators and once for others. */
+export const AUDIT_SLOTS = 100;
+/** The audit log leaves out longer values, so that two of them fit into one entry. */
+export const AUDIT_VALUE_BYTES_MAX = 3_072;
 
-/** The last changes that came in through a Pi. Others can't push out those of administrators. */
-export const logTable = ownTable({
-  name: "log",
-  key: keyOfParts({ of: wordKey(["administrators", "others"]), slot: numberKey(LOG_SLOTS - 1) }),
+const id = v.pipe(v.string(), v.regex(ID_PATTERN));
+const idKey = textKey((key) => ID_PATTERN.test(key));
+const wallMs = v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX));
+const sha256 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
+const place = v.optional(v.pipe(v.string(), v.maxLength(64)));
+const lists = ["access"];
+
+/** Who created an administrator, an API token or a join code, and when and through which Pi. */
+export const creationSchema = v.object({
+  wallMs,
+  pi: v.string(),
+  name: v.string(),
+  /** The id of the responsible administrator. Root has none. */
+  administrator: v.optional(id),
+  /** The id of the API token, if the request used one. */
+  token: v.optional(id),
+});
+export type Creation = v.InferOutput<typeof creationSchema>;
+export const EXAMPLE_CREATION: Creation = { wallMs: 1_800_000_000_000, pi: "", name: "Nora" };
+
+/** Everybody who is or was an administrator, by id. Rows are never deleted. */
+export const administratorTable = register({
+  name: "administrator",
+  key: idKey,
+  schema: v.object({ name: accountName, created: creationSchema }),
+  log: ["name"],
+  example: { key: EXAMPLE_ID, value: { name: "Bea", created: EXAMPLE_CREATION } },
+  lists,
+});
+
+/**
+ * The password hash of each administrator. It has its own row, so that a concurrent rename can't
+ * bring an old password back. Each password has a new `id`, to which its sessions refer.
+ */
+export const passwordTable = register({
+  name: "password",
+  key: idKey,
+  schema: v.object({
+    id,
+    hash: v.pipe(v.string(), v.maxLength(256)),
+    /** The name of the other administrator or the API token that set this password, if any. */
+    resetBy: v.optional(accountName),
+  }),
+  isPrivate: () => true,
+  usesReserve: true,
+  example: { key: EXAMPLE_ID, value: { id: EXAMPLE_ID, hash: "$scrypt$ln=14,r=8,p=5$c2FsdA$aA" } },
+  lists,
+});
+
+/** The sessions of each administrator. Signing in must work on a full Pi, in order to revoke. */
+export const sessionTable = register({
+  name: "session",
+  key: keyOfParts({ administrator: idKey, slot: numberKey(SESSION_SLOTS - 1) }),
+  schema: v.object({ id, sha256, password: id, createdMs: wallMs, expiresMs: wallMs }),
+  log: "never",
+  usesReserve: true,
+  example: {
+    key: { administrator: EXAMPLE_ID, slot: 0 },
+    value: {
+      id: EXAMPLE_ID,
+      sha256: "0".repeat(64),
+      password: EXAMPLE_ID,
+      createdMs: 0,
+      expiresMs: 1,
+    },
+  },
+  lists,
+});
+
+/** All API tokens by id, including revoked ones. No Pi stores more of a secret than its SHA-256. */
+export const tokenTable = register({
+  name: "token",
+  key: idKey,
+  schema: v.object({
+    name: accountName,
+    role: v.picklist(ROLES),
+    sha256,
+    room: place,
+    floor: place,
+    expiresMs: v.optional(wallMs),
+    created: creationSchema,
+  }),
+  log: ["name", "role"],
+  example: {
+    key: EXAMPLE_ID,
+    value: { name: "Wall", role: "view", sha256: "0".repeat(64), created: EXAMPLE_CREATION },
+  },
+  lists,
+});
+
+// The next two tables are grow-only sets: ids are never reused, and nothing deletes a row. So a
+// revocation wins over any concurrent write.
+
+export const revokedTokenTable = register({
+  name: "revoked-token",
+  key: idKey,
+  schema: v.object({ name: accountName }),
+  log: "with value",
+  usesReserve: true,
+  example: { key: EXAMPLE_ID, value: { name: "Wall" } },
+  lists,
+});
+
+export const removedAdministratorTable = register({
+  name: "removed-administrator",
+  key: idKey,
+  schema: v.object({
+    name: accountName,
+    /**
+     * The ids of this person's API tokens and join codes that were not revoked with the account.
+     */
+    kept: v.array(v.string()),
+  }),
+  log: ["name"],
+  usesReserve: true,
+  example: { key: EXAMPLE_ID, value: { name: "Bea", kept: [] } },
+  lists,
+});
+
+/** The last changes that came in through a Pi. Visitors can't push out those of administrators. */
+export const auditTable = ownTable({
+  name: "audit",
+  key: keyOfParts({ of: wordKey(["administrators", "others"]), slot: numberKey(AUDIT_SLOTS - 1) }),
   record: record({
     /** Counts up, so that the oldest slot is used next. */
     count: uint(1),
     key: text(2, KEY_BYTES_MAX),
-    /** The value of the register's entry. With `hash`, it lacks the value and the true salt. */
-    write: bytes(3, WRITE_BYTES_MAX),
-    hash: optional(bytes(4, 32)),
-    /** The signer's name at that time. Readers need it once the key is no longer listed. */
-    name: optional(text(5, 160)),
+    wallMs: uint(3, WALL_MS_MAX),
+    author: nested(4, attributionRecord),
+    /** The new and the old value as JSON. They are "null" for none, and missing if not recorded. */
+    value: optional(text(5, AUDIT_VALUE_BYTES_MAX)),
+    before: optional(text(6, AUDIT_VALUE_BYTES_MAX)),
   }),
   isRoutine: () => true,
 });
 
-/** Passes a first owner on to the Pi with the recovery key, which checks her proof. */
-export const ownerRequestTable = ownTable({
-  name: "owner-request",
-  key: numberKey(REQUEST_SLOTS - 1),
-  record: record({ name: text(1, 160), key: nodeIdField(2), proof: text(3, 64) }),
-  afterRestart: () => undefined,
-});
+export const ACCESS_TABLES = [
+  administratorTable,
+  passwordTable,
+  sessionTable,
+  tokenTable,
+  revokedTokenTable,
+  removedAdministratorTable,
+  auditTable,
+];

@@ -13,9 +13,8 @@ import { gauge, type Metric, type Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import { audienceOf } from "#feature/caller";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { list } from "#feature/fields";
+import { listOperations } from "#feature/list-operations";
 import { liveList } from "#feature/live-list";
-import { operation } from "#feature/operation";
 import { devicesFeature } from "../devices/feature.ts";
 import { brokerUsers } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -33,14 +32,12 @@ export const alertsFeature: Feature<Alerts> = {
   tag: "Alerts",
   schemas,
   operations: [
-    operation({
-      at: "GET /v1/alerts",
-      summary: "Everything that needs attention",
-      returns: list(schemas.alertSchema),
-      answers: {
-        200: "The problems of Pis, devices, rooms, calendars and hosts, the worst first.",
-      },
-      run: ({ caller }, alerts: Alerts) =>
+    ...listOperations({
+      path: "/v1/alerts",
+      summary: "The problems of Pis, devices, rooms, calendars and hosts, the worst first",
+      schema: schemas.alertSchema,
+      item: { summary: "One problem", field: "id", example: "office/time-zone-unknown" },
+      read: ({ caller }, alerts: Alerts) =>
         alerts.listNow().filter((problem) => isFor(audienceOf(caller), problem)),
     }),
   ],

@@ -4,8 +4,8 @@
 import type { Problem } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
 import type { FeatureContext } from "#feature/feature";
-import { deviceOfSensor } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 
 /** The figures `room` and `device` as names. One that the office doesn't know stays as it is. */

@@ -5,21 +5,25 @@
 //
 // When that Pi dies, its bookings stay, and another Pi fetches the feed after 5 to 20 s.
 
+import * as v from "valibot";
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { timeOnDay } from "#base/time/week";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { instant, list } from "#feature/fields";
+import { instant, roomParameter } from "#feature/fields";
+import { listOperations } from "#feature/list-operations";
 import { liveList } from "#feature/live-list";
 import { operation, Refused } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import { bookingsTable } from "../rooms/bookings.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { knownRoom } from "../rooms/room-of-request.ts";
 import type { CalendarNow, OccupancyView, RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
+import { calendarChange } from "./changes.ts";
 import type { Booking } from "./feed/messages.ts";
 import { FeedFetcher, isCovered } from "./fetcher.ts";
 import * as schemas from "./schemas.ts";
@@ -31,21 +35,47 @@ const LATE_MS = 10 * MINUTE_MS;
 const WARMED_MS_MAX = 10 * HOUR_MS;
 const WARMED_START_MS = 2 * HOUR_MS;
 
+const ofRoom = v.object({ room: roomParameter });
+
 export const calendarsFeature: Feature<Calendars> = {
   tag: "Calendars",
   tables: [calendarTable, bookingsTable],
   schemas,
   operations: [
-    operation({
-      at: "GET /v1/bookings",
+    ...listOperations({
+      path: "/v1/bookings",
       summary: "The bookings of all rooms with a calendar",
-      returns: list(schemas.bookingsSchema),
-      run: (_, calendars: Calendars) => calendars.list(),
+      schema: schemas.bookingsSchema,
+      item: { summary: "The bookings of one room", field: "room", example: "meeting-room" },
+      read: (_, calendars: Calendars) => calendars.list(),
+    }),
+    operation({
+      at: "PUT /v1/calendars/{room}",
+      summary: "Set the address of a room's iCalendar feed. No response ever shows it",
+      needs: "admin",
+      params: ofRoom,
+      body: schemas.feedBody,
+      answers: { 204: "The calendar was set.", 404: "Unknown room." },
+      run: ({ params, body, caller, context }) => {
+        const room = knownRoom(params.room, context.use(roomsFeature));
+        return caller.change([calendarChange(room, body.address)]);
+      },
+    }),
+    operation({
+      at: "DELETE /v1/calendars/{room}",
+      summary: "Remove the calendar of a room",
+      needs: "admin",
+      params: ofRoom,
+      answers: { 204: "The room has no calendar.", 404: "Unknown room." },
+      run: ({ params, caller, context }) => {
+        const room = knownRoom(params.room, context.use(roomsFeature));
+        return caller.change([calendarChange(room, undefined)]);
+      },
     }),
     operation({
       at: "POST /v1/calendars/check",
       summary: "Fetch an iCalendar feed and count its bookings. It stores nothing",
-      needs: "administrator",
+      needs: "admin",
       body: schemas.feedBody,
       returns: schemas.feedCheckSchema,
       answers: { 422: "The feed can't be read." },

@@ -30,7 +30,7 @@ export const feedAddress = v.pipe(
 );
 
 export const feedBody = v.pipe(
-  v.strictObject({ address: feedAddress }),
+  v.strictObject({ address: described(feedAddress, "It begins with https:// or webcal://.") }),
   v.examples([{ address: "https://calendar.example/room.ics" }]),
 );
 

@@ -1,4 +1,3 @@
-import { administrators } from "#feature/writers";
 import { keyOfParts, nameKey } from "#mesh/tables/keys";
 import { register } from "#mesh/tables/register";
 import { feedAddress } from "./schemas.ts";
@@ -8,7 +7,6 @@ export const calendarTable = register({
   name: "calendar",
   key: keyOfParts({ room: nameKey }),
   schema: feedAddress,
-  writers: administrators,
   isPrivate: () => true,
   example: { key: { room: "lab" }, value: "https://calendar.example/lab.ics" },
   lists: ["rooms", "bookings"],

@@ -1,6 +1,5 @@
 import type { Change } from "#base/change";
 import type { Millis } from "#base/time/time";
-import type { SwitchableDocument } from "./schemas.ts";
 
 /** A person's wish for an output. */
 export interface SwitchWish {
@@ -10,14 +9,9 @@ export interface SwitchWish {
   readonly forMs?: Millis | undefined;
 }
 
-/** The path of an output, by its name or kind. Its answer is needed for `switchChange`. */
-export function outputPath(room: string, output: string): string {
-  return `/v1/outputs/${encodeURIComponent(room)}/${encodeURIComponent(output)}`;
-}
-
 /** The change that switches an output by hand. "On" must arrive within a few minutes. */
 export function switchChange(
-  { room, output, ticket }: Pick<SwitchableDocument, "room" | "output" | "ticket">,
+  { room, output, ticket }: Readonly<Record<"room" | "output" | "ticket", string>>,
   { state, forMs }: SwitchWish,
 ): Change {
   return { key: `switch/${room}/${output}`, value: { state, forMs, ticket } };

@@ -2,7 +2,7 @@
 //
 // The Pi that serves an output decides alone, from its own replica. It writes the wanted, sent and
 // confirmed state of the output, and a receipt for each change. Somebody who switches by hand
-// signs a request, which any Pi carries. Advice is computed on each Pi and never written.
+// stores a request through any Pi. Advice is computed on each Pi and never written.
 //
 // When a Pi dies, its relays fall to their safe state. Another Pi continues its plugs from its last
 // rows, before their own timers end. Outputs that may still be on are named in the list of nodes.
@@ -14,10 +14,12 @@ import { type AdviceRule, USE_THERMOSTAT } from "#config/shared/advice-rule";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { Refused } from "#feature/operation";
+import { permission } from "#feature/permission";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { mayUseRoom } from "../rooms/permissions.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { needsCooling } from "../thermostats/comfort.ts";
@@ -29,7 +31,7 @@ import { Outputs } from "./outputs.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedOutputs } from "./served-outputs.ts";
-import { CONTROL_TABLES } from "./tables.ts";
+import { CONTROL_TABLES, switchTable } from "./tables.ts";
 
 export const controlFeature: Feature<Control> = {
   tag: "Thermostats and switching",
@@ -44,6 +46,13 @@ export const controlFeature: Feature<Control> = {
       keyOf: ({ output }) => output,
       restless: ["since"],
     }),
+  ],
+  permissions: [
+    permission(
+      switchTable,
+      ({ key }, requester, replica) =>
+        requester.kind === "token" && mayUseRoom(requester, key.room, replica),
+    ),
   ],
   checkChanges(changes, { outputs }) {
     outputs.checkChanges(changes);

@@ -1,5 +1,6 @@
 import { type NodeId, shortId } from "#base/id";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BY_MQTT, isAuthenticated } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
 import { isAirConditioner } from "#firmware-bridge/outputs/catalogue";
 import { compareDots, type Dot, NO_DOT } from "#mesh/protocol/replica/entry";
@@ -7,7 +8,6 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import type { OutputDevice } from "../devices/devices.ts";
 import { BY_HAND_MS_MAX, type OutputRecord, rowsOf } from "../devices/outputs/tables.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
-import { BY_MQTT } from "../people/phones.ts";
 import { lastModeChoice } from "../rooms/targets/equipment.ts";
 import { byHandMs, type OutputControl } from "./own-output.ts";
 import { switchTable } from "./tables.ts";
@@ -67,12 +67,12 @@ export class LastRequest {
     const nowMs = clock.monotonicMs();
     const isChanged = this.hear(device, room, nowMs);
     const { request } = this;
-    // A request also ends when its author loses the right to make it. Its promised end stays.
+    // A request also ends when its room is deleted. Its promised end stays.
     const endMs = request === undefined ? this.untilMs : this.endOf(request, device, nowMs);
     if (isChanged || Math.abs(endMs - this.untilMs) > WAVER_MS) this.untilMs = endMs;
     const { untilMs } = this;
     const state = nowMs < untilMs ? request?.value.state : undefined;
-    const who = request?.author?.name ?? BY_MQTT;
+    const who = request?.author?.name ?? BY_MQTT.name;
     const isNew = isChanged && this.arrival === "new";
     // A Pi that never heard of an "auto" can hand over the press of the button which that ended.
     const isEnded = isNew || (isChanged && request?.value.state === "auto");
@@ -141,11 +141,11 @@ export class LastRequest {
       return false;
     }
     this.heardMs = nowMs;
-    // A link for the former room must not switch the device on.
+    // A token for the former room must not switch the device on.
     this.arrival = isHere && requests.isNew(here.value.ticket) ? "new" : "late";
-    // Only MQTT may switch without a signature. It may be a program, so it resets no trip.
-    const mayReset = this.arrival === "new" && request?.author !== undefined;
-    if (mayReset && request.value.state !== "off") this.onConfirmed();
+    // A request by MQTT may come from a program that repeats it, so it resets no safety trip.
+    const mayReset = this.arrival === "new" && isAuthenticated(request?.author);
+    if (mayReset && request?.value.state !== "off") this.onConfirmed();
     return true;
   }
 

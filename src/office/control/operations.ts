@@ -22,7 +22,6 @@ import {
   receiptSchema,
   ruleTrialBody,
   ruleTrialSchema,
-  switchableSchema,
   switchBody,
   thermostatTrialBody,
 } from "./schemas.ts";
@@ -54,17 +53,17 @@ export const controlOperations: readonly Operation<Control>[] = [
     at: "GET /v1/outputs/{room}/{output}",
     summary: "One output. After a request to switch it, this waits a moment for its Pi",
     params: ofOutput,
-    returns: switchableSchema,
+    returns: outputSchema,
     answers: { 404: UNKNOWN },
     run: async (call, { outputs }) => {
       const found = orRefuse(outputs.find(...named(call)));
       const view = await awaited(found, (one) => !outputs.isAsked(one), outputs, call.context);
-      return { ...documentsIn(call.context)(view), ticket: outputs.ticketOf(view) };
+      return documentsIn(call.context)(view);
     },
   }),
   operation({
     at: "PUT /v1/outputs/{room}/{output}",
-    summary: "Switch an output by hand, with a link",
+    summary: "Switch an output manually. Visitors may not do this",
     needs: "use",
     params: ofOutput,
     body: switchBody,
@@ -99,7 +98,7 @@ export const controlOperations: readonly Operation<Control>[] = [
   operation({
     at: "POST /v1/rules/try",
     summary: "Try a rule on the stored readings of a room. This changes nothing",
-    needs: "administrator",
+    needs: "admin",
     body: ruleTrialBody,
     returns: ruleTrialSchema,
     answers: {
@@ -116,7 +115,7 @@ export const controlOperations: readonly Operation<Control>[] = [
   operation({
     at: "POST /v1/thermostats/{room}/try",
     summary: "Try a thermostat on the stored readings of its room. This changes nothing",
-    needs: "administrator",
+    needs: "admin",
     params: v.object({ room: roomParameter }),
     body: thermostatTrialBody,
     returns: ruleTrialSchema,

@@ -3,8 +3,9 @@ import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { HOUR_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
-import { orRefuse, Refused } from "#feature/operation";
+import { orRefuse } from "#feature/operation";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import type { ReceiptRecord } from "../devices/outputs/tables.ts";
@@ -17,7 +18,7 @@ import { checkReceipt } from "./receipt.ts";
 import type { ReceiptDocument } from "./schemas.ts";
 import { switchTable } from "./tables.ts";
 
-/** Shows the outputs of the office, and carries the requests to switch them. */
+/** Shows the outputs of the office, and stores the requests to switch them. */
 export class Outputs {
   /** Receipts do not change, and each check takes some hashes. */
   private readonly checkOnce = oncePer((receipt: ReceiptRecord) =>
@@ -61,22 +62,19 @@ export class Outputs {
     return view.reason.type !== "offline" && isWaiting(replica, view, view.heardRequestMs);
   }
 
-  /** Switches an output for MQTT, which writes as a visitor. */
+  /** Switches an output for MQTT. */
   switch(room: string, output: string, wish: SwitchWish): Result<void, WriteRefusal> {
     const found = this.switchable(room, output, wish);
     if (!found.ok) return found;
     const value = { ...wish, ticket: this.ticketOf(found.value) };
-    return switchTable.setAsVisitor(this.context, found.value, value);
+    return switchTable.set(this.context, found.value, value, BY_MQTT);
   }
 
   /** Refuses requests that the output's Pi would not obey. Throws `Refused`. */
   checkChanges(changes: readonly Change[]): void {
     for (const { key, value } of switchTable.writtenBy(changes)) {
       if (value === undefined) continue;
-      const { room, output } = orRefuse(this.switchable(key.room, key.output, value));
-      // An output's Pi reads only the key with its id, not one with its name or kind.
-      if (output === key.output) continue;
-      throw new Refused(422, `${key.output} is no id of an output: use switch/${room}/${output}`);
+      orRefuse(this.switchable(key.room, key.output, value));
     }
   }
 

@@ -3,7 +3,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { localTime, workingPeriod } from "#base/time/week";
 import type { FeatureContext } from "#feature/feature";
 import { instant, seconds } from "#feature/fields";
-import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { Subject } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";

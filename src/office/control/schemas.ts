@@ -54,12 +54,6 @@ export const outputSchema = v.object({
 });
 export type OutputDocument = v.InferOutput<typeof outputSchema>;
 
-export const switchableSchema = v.object({
-  ...outputSchema.entries,
-  ticket: described(v.string(), "A change of `switch/ROOM/OUTPUT` has to repeat it."),
-});
-export type SwitchableDocument = v.InferOutput<typeof switchableSchema>;
-
 const RUN_ALLOWED = "a duration such as 30min or 2h";
 
 export const switchBody = v.pipe(

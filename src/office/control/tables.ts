@@ -4,8 +4,6 @@ import { keyOfParts, nameKey, numberKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
 import { BY_HAND_MS_MAX, outputTable, receiptRecord } from "../devices/outputs/tables.ts";
-import { decidesOnRoomUsers, roomUser } from "../rooms/tables.ts";
-import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 
 /** Changes to keep of each output. About a day of a heater. */
 export const RECEIPTS_MAX = 24;
@@ -35,11 +33,6 @@ export const switchTable = register({
     /** Shows how old the request is (`last-request.ts`). */
     ticket: v.string(),
   }),
-  writers: {
-    dependsOn: (entryKey) => decidesOnRoomUsers(entryKey) || decidesOnVisitors(entryKey),
-    author: (replica, signer, { key }) => roomUser(replica, signer, key.room),
-    visitor: (replica) => visitorsMay(replica).outputs,
-  },
   log: "with value",
   example: { key: { room: "lab", output: "heater" }, value: { state: "on", ticket: "" } },
 });

@@ -12,7 +12,7 @@ import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "./devices.ts";
 import { BUS_LINES, type Bus, linesOf, otherChip, PINS } from "./pins.ts";
 import type { PinDocument } from "./schemas.ts";
-import { deviceTable, passwordTable } from "./tables.ts";
+import { deviceTable } from "./tables.ts";
 
 /** Something that a device needs. Two devices can have it only with the same `sharedAs`. */
 interface Claim {
@@ -28,13 +28,9 @@ const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 /** Refuses devices that can't work. Throws `Refused`. */
 export function checkDeviceChanges(changes: readonly Change[], replica: Replica): void {
   const written = new Map(deviceTable.writtenBy(changes).map(({ key, value }) => [key, value]));
-  const before = officeDevices(replica);
-  for (const { key: id, value } of passwordTable.writtenBy(changes)) {
-    if (value === undefined || written.has(id) || before.has(id)) continue;
-    throw new Refused(422, `device-password/${id}: there is no such device`);
-  }
-
   if (written.size === 0) return;
+
+  const before = officeDevices(replica);
   const taken = new TakenPlaces();
   for (const [id, device] of before) if (!written.has(id)) taken.take(device);
   for (const [id, value] of written) {

@@ -11,9 +11,9 @@ import type { Platform } from "#firmware-bridge/sensors/platform";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { faultOfRecord } from "../nodes/fault-record.ts";
-import { deviceOfSensor } from "./changes.ts";
 import { allFinds, type Find, idOfFind, usedBy } from "./finds.ts";
 import type { DeviceSettings } from "./schemas.ts";
+import { deviceOfSensor } from "./shared/device-id.ts";
 import {
   deviceProblemTable,
   deviceTable,
@@ -28,7 +28,7 @@ import {
 /** A sensor or output of the office. */
 export type Device = DeviceConfig & {
   readonly id: string;
-  /** As an administrator signed them, or as its Pi found them. */
+  /** As an administrator entered them, or as its Pi found them. */
   readonly settings: DeviceSettings;
   /** False: its Pi has found it and uses it by itself. */
   readonly isAdopted: boolean;

@@ -1,13 +1,25 @@
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
 import { parseNodeId } from "#base/id";
+import { type Caller, meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
-import { encodedJson, type Operation, operation, Refused } from "#feature/operation";
+import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { NO_SUCH_PI, pinsOf } from "./conflicts.ts";
-import { officeDevices } from "./devices.ts";
-import { allDeviceSettingsSchema, deviceSchema, pinSchema, platformSchema } from "./schemas.ts";
+import { type Device, officeDevices } from "./devices.ts";
+import {
+  allDeviceSettingsSchema,
+  type DeviceDetailsDocument,
+  deviceDetailsSchema,
+  deviceSchema,
+  type PlatformDocument,
+  pinSchema,
+  platformSchema,
+} from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
 import { deviceDocuments } from "./status.ts";
+
+export const NO_SUCH_DEVICE = "There is no device with this id.";
 
 export const deviceOperations: readonly Operation<Devices>[] = [
   operation({
@@ -17,12 +29,21 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     run: (_, devices) => deviceDocuments(devices),
   }),
   operation({
+    at: "GET /v1/devices/{id}",
+    summary: "One device. Administrators also get its settings, without its password",
+    params: v.object({ id: textParameter("climate") }),
+    returns: deviceDetailsSchema,
+    versionOf: deviceVersion,
+    answers: { 404: NO_SUCH_DEVICE },
+    run: ({ params, caller }, devices) => deviceDetails(devices, params.id, caller),
+  }),
+  operation({
     at: "GET /v1/device-settings",
     summary: "The settings of all devices by their ids, without passwords",
     // A URL in them is enough to switch a device.
-    needs: "administrator",
+    needs: "admin",
     returns: allDeviceSettingsSchema,
-    answers: { 200: "The values of `device/ID`." },
+    answers: { 200: "The settings of each device." },
     run: ({ context }) =>
       Object.fromEntries(
         [...officeDevices(context.replica)].map(([id, one]) => [id, one.settings]),
@@ -33,6 +54,19 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     summary: "The platforms of devices, and their settings",
     returns: list(platformSchema),
     run: async () => encodedJson(await readBuiltFile("platforms.json")),
+  }),
+  operation({
+    at: "GET /v1/platforms/{name}",
+    summary: "One platform of devices, and its settings",
+    params: v.object({ name: textParameter("push") }),
+    returns: platformSchema,
+    answers: { 404: "There is no platform with this name." },
+    run: async ({ params }) => {
+      const all: PlatformDocument[] = JSON.parse(await readBuiltFile("platforms.json"));
+      const found = all.find(({ name }) => name === params.name);
+      if (!found) throw new Refused(404, "There is no such platform. See GET /v1/platforms.");
+      return found;
+    },
   }),
   operation({
     at: "GET /v1/pins/{pi}",
@@ -47,3 +81,26 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     },
   }),
 ];
+
+/** Throws `Refused` with 404 if the office has no device with this id. */
+export function knownDevice(replica: Replica, id: string): Device {
+  const found = officeDevices(replica).get(id);
+  if (found === undefined) throw new Refused(404, `${NO_SUCH_DEVICE} See GET /v1/devices.`);
+  return found;
+}
+
+/** The state of one device. Throws `Refused` with 404 if there is none. */
+export function deviceDetails(devices: Devices, id: string, caller: Caller): DeviceDetailsDocument {
+  const { settings } = knownDevice(devices.context.replica, id);
+  const document = deviceDocuments(devices).find((one) => one.id === id);
+  if (document === undefined) throw new Refused(404, NO_SUCH_DEVICE);
+
+  // An address in the settings is enough to switch a device.
+  return meets(caller, "admin") ? { ...document, settings } : document;
+}
+
+/** The ETag of a device covers its settings, but not its state. Only administrators get one. */
+export function deviceVersion({ params, caller, context }: Call<{ id: string }>): unknown {
+  if (!meets(caller, "admin")) return undefined;
+  return officeDevices(context.replica).get(params.id)?.settings;
+}

@@ -1,5 +1,15 @@
 import * as v from "valibot";
-import { described, kind, list, nodeId, optionalField, unit, value, word } from "#feature/fields";
+import {
+  described,
+  kind,
+  list,
+  nodeId,
+  optionalField,
+  roomOfRequest,
+  unit,
+  value,
+  word,
+} from "#feature/fields";
 
 const signal = optionalField(v.number(), "In dBm, at the nearest Pi.");
 
@@ -39,6 +49,45 @@ export type DeviceSettings = v.InferOutput<typeof deviceSettingsSchema>;
 
 export const allDeviceSettingsSchema = v.record(v.string(), deviceSettingsSchema);
 
+export const deviceDetailsSchema = v.object({
+  ...deviceSchema.entries,
+  settings: optionalField(deviceSettingsSchema, "Only administrators get the settings."),
+});
+export type DeviceDetailsDocument = v.InferOutput<typeof deviceDetailsSchema>;
+
+const password = optionalField(
+  v.nullable(v.string("The password must be a string.")),
+  "The device's password or key. null deletes it. If you leave it out, it stays as it is.",
+);
+const deviceFields = {
+  platform: described(v.string(), "`GET /v1/platforms` lists the platforms and their settings."),
+  name: v.string(),
+  pi: optionalField(v.string(), "The id or name of its Pi. Default: the Pi that you ask."),
+  room: optionalField(roomOfRequest, "The key or name of a room. An unknown room is added."),
+  password,
+};
+const EXAMPLE_DEVICE = { platform: "push", name: "Desk", room: "meeting-room" };
+
+export const deviceBody = v.pipe(v.looseObject(deviceFields), v.examples([EXAMPLE_DEVICE]));
+
+export const newDeviceBody = v.pipe(
+  v.looseObject({
+    device_id: optionalField(v.string(), "Default: an id that is made from the name."),
+    ...deviceFields,
+  }),
+  v.examples([EXAMPLE_DEVICE]),
+);
+
+export const devicePatchBody = v.pipe(
+  v.looseObject({
+    pi: v.exactOptional(v.string()),
+    room: v.exactOptional(v.nullable(roomOfRequest)),
+    password,
+  }),
+  v.description("The settings to change. null removes a setting."),
+  v.examples([{ offsets: { temperature: -0.5 } }]),
+);
+
 export const platformSchema = v.object({
   name: v.string(),
   role: word(["sensor", "output"]),
@@ -61,7 +110,7 @@ export type PinDocument = v.InferOutput<typeof pinSchema>;
 
 /** A device that a Pi reaches and nobody uses. */
 export const foundSchema = v.object({
-  id: described(v.string(), "Adopt it by signing its settings as `device/ID`."),
+  id: described(v.string(), "To add it, send its `settings` to `PUT /v1/devices/{id}`."),
   pi: nodeId,
   role: word(["sensor", "output"]),
   what: v.string(),

@@ -4,15 +4,15 @@ import { isOfType } from "#base/problems/fault";
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { messageWith, mistakeLine } from "#base/settings/mistake";
 import { SECOND_MS } from "#base/time/time";
-import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { deviceSettings, parseDevice } from "#firmware-bridge/catalogue";
 import { codesTooLong } from "#firmware-bridge/outputs/infrared-codes";
 import { nodeKey, singleKey, textKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
 import { faultRecord } from "../nodes/fault-record.ts";
-import { DEVICE_ID_PATTERN } from "./changes.ts";
 import type { DeviceSettings } from "./schemas.ts";
+import { DEVICE_ID_PATTERN } from "./shared/device-id.ts";
 
 const NAME_BYTES_MAX = 64;
 /** More than there are kinds, for later versions. */
@@ -120,7 +120,6 @@ export const deviceTable = register({
       }),
     ),
   whyTooLong: codesTooLong,
-  writers: administrators,
   log: "with value",
   example: { key: "desk", value: { platform: "push", name: "Desk", pi: EXAMPLE_KEY } },
   lists,
@@ -131,7 +130,6 @@ export const passwordTable = register({
   name: "device-password",
   key: idKey,
   schema: v.pipe(v.string(), v.minLength(1), v.maxLength(256)),
-  writers: administrators,
   isPrivate: () => true,
   example: { key: "heater", value: "secret" },
 });
@@ -141,7 +139,6 @@ export const successorTable = register({
   name: "successor",
   key: nodeKey,
   schema: deviceSettings.pi,
-  writers: administrators,
   log: "with value",
   example: { key: EXAMPLE_KEY, value: EXAMPLE_KEY },
   lists,

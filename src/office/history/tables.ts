@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { equalBytes } from "#base/bytes/bytes";
 import { bytes, many, nested, record, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
-import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { keyOfParts, nodeKey, wordKey } from "#mesh/tables/keys";
@@ -37,9 +37,8 @@ export const lastHistoryTable = register({
   name: "last-history",
   key: nodeKey,
   schema: v.pipe(v.array(v.string()), v.maxLength(TIERS.length)),
-  writers: administrators,
   example: { key: EXAMPLE_KEY, value: [] },
-  takesBack: true,
+  usesReserve: true,
 });
 
 export const HISTORY_TABLES = [historyTable, removedHistoryTable, lastHistoryTable];

@@ -1,4 +1,4 @@
-// Builds the changes of named hosts. The page, the commands and the demo share it.
+// Builds the changes of named hosts.
 
 import type { Change } from "#base/change";
 import type { HostLabel } from "./schemas.ts";

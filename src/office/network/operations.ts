@@ -1,8 +1,9 @@
 import * as v from "valibot";
 import { audienceOf } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
+import { listOperations } from "#feature/list-operations";
 import type { Operation } from "#feature/operation";
-import { operation } from "#feature/operation";
+import { operation, Refused } from "#feature/operation";
 import { deviceIp } from "#firmware-bridge/network/neighbour";
 import { labelChange } from "./changes.ts";
 import { macParameter } from "./mac-parameter.ts";
@@ -38,9 +39,22 @@ export const networkOperations: readonly Operation<Network>[] = [
     },
   }),
   operation({
+    at: "GET /v1/network/{mac}",
+    summary: "One host on the office network",
+    params: v.object({ mac: macParameter }),
+    returns: hostSchema,
+    answers: { 404: "No host has this MAC address." },
+    run: ({ params, caller }, network) => {
+      const hosts = network.list().map((host) => hostFor(audienceOf(caller), host));
+      const found = hosts.find(({ mac }) => mac === params.mac);
+      if (!found) throw new Refused(404, "No host has this MAC address. See GET /v1/network.");
+      return found;
+    },
+  }),
+  operation({
     at: "PUT /v1/network/{mac}",
     summary: "Name a host, and say whether to watch it",
-    needs: "administrator",
+    needs: "admin",
     params: v.object({ mac: macParameter }),
     body: hostLabelBody,
     answers: { 204: "Stored.", 409: "A person's device can't be watched." },
@@ -49,15 +63,16 @@ export const networkOperations: readonly Operation<Network>[] = [
   operation({
     at: "DELETE /v1/network/{mac}",
     summary: "Remove the name of a host, and stop watching it",
-    needs: "administrator",
+    needs: "admin",
     params: v.object({ mac: macParameter }),
     answers: { 204: "Removed." },
     run: ({ params, caller }) => caller.change([labelChange(params.mac)]),
   }),
-  operation({
-    at: "GET /v1/subnets",
+  ...listOperations({
+    path: "/v1/subnets",
     summary: "The subnets of the Pis, and which Pi searches each",
-    returns: list(subnetSchema),
-    run: (_, network) => network.subnets(),
+    schema: subnetSchema,
+    item: { summary: "One subnet", field: "subnet", example: "192.168.1.0/24" },
+    read: (_, network: Network) => network.subnets(),
   }),
 ];

@@ -2,11 +2,9 @@ import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import { isInSubnet } from "#base/ip";
 import { WALL_MS_MAX } from "#base/time/time";
-import { administrator, administrators, linkHolder, linkTable } from "#feature/writers";
 import { keyOfParts, textKey, wordKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
-import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
 import { hostLabelBody, NAME_SOURCES, personName, phoneCode } from "./schemas.ts";
 
 const lists = ["network", "people"];
@@ -90,20 +88,11 @@ export const subnetTable = ownTable({
   lists: [...lists, "subnets"],
 });
 
-/**
- * The owner of each registered host. Readers can't tell whose host a request came from, so only
- * the Pi that takes it checks that (`people/phones.ts`).
- */
+/** The owner of each registered host. `people/phones.ts` says who may change a row. */
 export const phoneTable = register({
   name: "phone",
   key: macKey,
   schema: v.object({ person: personName, code: v.optional(phoneCode) }),
-  writers: {
-    dependsOn: (entryKey) => linkTable.isChangedBy(entryKey) || decidesOnVisitors(entryKey),
-    author: (replica, signer) =>
-      administrator(replica, signer) ?? linkHolder(replica, signer, ({ role }) => role === "use"),
-    visitor: (replica) => visitorsMay(replica).phones,
-  },
   isPrivate: () => true,
   log: "never",
   example: { key: "3c:22:fb:01:02:03", value: { person: "Ana" } },
@@ -115,7 +104,6 @@ export const labelTable = register({
   name: "host-label",
   key: macKey,
   schema: hostLabelBody,
-  writers: administrators,
   isPrivate: () => true,
   log: "never",
   example: { key: "3c:2a:f4:01:02:03", value: { name: "Printer", watched: true } },

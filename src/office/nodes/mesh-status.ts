@@ -104,9 +104,6 @@ export class MeshStatus implements Service {
     const entries = replica.state(self)?.held.size ?? 0;
     if (mesh.isFull) faults.push(fault("store-full", { entries }));
 
-    const count = replica.capacity.dropped.size;
-    if (count > 0) faults.push(fault("too-many-pis", { count }));
-
     const { movedAside } = store.state();
     if (movedAside) faults.push(fault("file-damaged", { file: movedAside }));
     return faults;

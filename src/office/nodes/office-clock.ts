@@ -69,7 +69,7 @@ export class OfficeTime {
 }
 
 /**
- * The time by which links and join codes end: the later of the office's and this Pi's own. So a
+ * The time by which join codes expire: the later of the office's and this Pi's own. So a
  * wrong clock on another Pi, which can set the office's time back, revives none.
  */
 export function wallMsForEnds(context: ClockContext): Millis {

@@ -1,10 +1,16 @@
-import { list } from "#feature/fields";
+import * as v from "valibot";
+import { described, list, textParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
-import { operation } from "#feature/operation";
+import { operation, Refused } from "#feature/operation";
 import type { NodeView } from "./nodes.ts";
 import type { Nodes } from "./office-nodes.ts";
 import type { ScrapeTargetDocument } from "./schemas.ts";
 import { meshSchema, nodeDocument, nodeSchema, scrapeTargetSchema } from "./schemas.ts";
+
+export const NO_SUCH_NODE = "No Pi has this id or name.";
+export const nodeParams = v.object({
+  id: described(textParameter("meeting-room-pi"), "The id or name of a Pi."),
+});
 
 export const nodeOperations: readonly Operation<Nodes>[] = [
   operation({
@@ -12,6 +18,14 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
     summary: "All Pis of the office",
     returns: list(nodeSchema),
     run: (_, nodes) => nodes.list().map(nodeDocument),
+  }),
+  operation({
+    at: "GET /v1/nodes/{id}",
+    summary: "One Pi",
+    params: nodeParams,
+    returns: nodeSchema,
+    answers: { 404: NO_SUCH_NODE },
+    run: ({ params }, nodes) => nodeDocument(knownNode(params.id, nodes)),
   }),
   operation({
     at: "GET /v1/mesh",
@@ -30,6 +44,21 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
       ),
   }),
 ];
+
+/** The Pi with an id, or the only Pi with a name. */
+export function findNode(text: string, nodes: Pick<Nodes, "list">): NodeView | undefined {
+  const all = nodes.list();
+  const [named, namesake] = all.filter(({ name }) => name === text);
+  return all.find(({ id }) => id === text) ?? (namesake === undefined ? named : undefined);
+}
+
+/** Like `findNode`, but throws `Refused` with 404 if there is no such Pi. */
+export function knownNode(text: string, nodes: Pick<Nodes, "list">): NodeView {
+  const found = findNode(text, nodes);
+  if (found !== undefined) return found;
+
+  throw new Refused(404, "No Pi has this id, and no single Pi has this name. See GET /v1/nodes.");
+}
 
 const LOOPBACK_HOST = /^(?:127\.[\d.]+|\[::1\])$/;
 

@@ -6,7 +6,6 @@ import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemId, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
 import type { FeatureContext } from "#feature/feature";
-import { recoveryKeyTable } from "#feature/writers";
 import { ONLY } from "#mesh/tables/keys";
 import { cutOff } from "./contact.ts";
 import { faultOfRecord } from "./fault-record.ts";
@@ -35,14 +34,7 @@ export function piProblems(
   };
 
   const all = pis.flatMap((pi) => faultsOf(pi).map((one) => problemAt(pi, one)));
-  const distinct = [...groupBy(all, ({ id }) => id).values()].flatMap(merged);
-  return [...recoveryKeyProblems(context), ...distinct];
-}
-
-function recoveryKeyProblems({ replica }: ProblemContext): readonly Problem[] {
-  const state = recoveryKeyTable.get(replica, ONLY) ?? "saved";
-  if (state === "saved") return [];
-  return [problemOf(fault("recovery-key-unsaved"), { subject: THE_OFFICE, room: "" })];
+  return [...groupBy(all, ({ id }) => id).values()].flatMap(merged);
 }
 
 /** A fault that a Pi has found. Some are about the whole office. */

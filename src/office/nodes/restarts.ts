@@ -5,7 +5,7 @@ import { many, mapped, nested, oneOf, optional, record, text, uint } from "#base
 import type { NodeId } from "#base/id";
 import { VERSION_PATTERN } from "#base/text/version";
 import { MINUTE_MS, type Millis } from "#base/time/time";
-import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
@@ -22,7 +22,6 @@ export const restartTable = register({
   name: "restart",
   key: nodeKey,
   schema: v.object({ boot: v.pipe(v.string(), v.maxLength(BOOT_LENGTH_MAX)) }),
-  writers: administrators,
   example: { key: EXAMPLE_KEY, value: { boot: "5f3a" } },
 });
 

@@ -1,5 +1,15 @@
 import * as v from "valibot";
-import { described, list, nodeId, seconds, wholeNumber, word } from "#feature/fields";
+import {
+  described,
+  list,
+  name,
+  nodeId,
+  optionalField,
+  roomOfRequest,
+  seconds,
+  wholeNumber,
+  word,
+} from "#feature/fields";
 import type { NodeView } from "./nodes.ts";
 
 /** A node of the mesh, as the node that answers knows it. */
@@ -23,6 +33,14 @@ export function nodeDocument(node: NodeView): NodeDocument {
   const { ageMs, ...same } = node;
   return Object.assign(same, { age_s: seconds(ageMs) });
 }
+
+export const nodeBody = v.pipe(
+  v.strictObject({
+    name: v.exactOptional(name('Use up to 63 lower-case letters, digits, "-", "_" and ".".')),
+    room: optionalField(roomOfRequest, "The key or name of a room. An unknown room is added."),
+  }),
+  v.examples([{ room: "meeting-room" }]),
+);
 
 export const linkSchema = v.object({
   id: nodeId,

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { isName } from "#base/readings/reading";
-import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { nodeKey, singleKey } from "#mesh/tables/keys";
 import { nodeIdField, ownTable } from "#mesh/tables/own-table";
 import { register } from "#mesh/tables/register";
@@ -36,7 +36,6 @@ export const piTable = register({
   name: "pi",
   key: nodeKey,
   schema: v.object({ name: v.optional(name), room: v.optional(name) }),
-  writers: administrators,
   log: "with value",
   example: { key: EXAMPLE_KEY, value: { name: "lab-pi", room: "lab" } },
   lists,

@@ -1,11 +1,14 @@
 // Overview: joins the facts of earlier features into the documents that people see.
 //
-// It writes no table. Every Pi builds the documents from its own replica, so nothing is lost when
-// one dies.
+// It has no tables. It also has the operations that need several of those features, such as adding
+// a device to a new room. Every Pi builds the documents from its own replica, so nothing is lost
+// when one dies.
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { roomDocument, roomSchema } from "../rooms/schemas.ts";
+import { deviceWriteOperations } from "./device-operations.ts";
+import { nodeWriteOperations } from "./node-operations.ts";
 import { roomDocumentOperations } from "./room-operations.ts";
 import { hasOnlySlowNews, RoomOverview } from "./rooms.ts";
 import { targetOperations } from "./target-operations.ts";
@@ -16,7 +19,12 @@ interface Overview {
 
 export const overviewFeature: Feature<Overview> = {
   tag: "Rooms and readings",
-  operations: [...roomDocumentOperations, ...targetOperations],
+  operations: [
+    ...roomDocumentOperations,
+    ...targetOperations,
+    ...deviceWriteOperations,
+    ...nodeWriteOperations,
+  ],
   live: [
     // Rooms are compared as views, because an unchanged one stays the same object.
     liveList({

@@ -2,20 +2,14 @@
 
 import * as v from "valibot";
 import { ROOM_NAME_PATTERN } from "#base/text/room-name";
-import { described, list, roomParameter, textParameter } from "#feature/fields";
+import { described, list, optionalField, roomParameter, textParameter } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
 import { roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { findRoom } from "../rooms/find-room.ts";
 import { additionOf, deletionOf } from "../rooms/room-life.ts";
 import { knownView } from "../rooms/room-of-request.ts";
-import {
-  newRoomBody,
-  roomChangesBody,
-  roomChangesSchema,
-  roomDocument,
-  roomSchema,
-  roomSettingsBody,
-} from "../rooms/schemas.ts";
+import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
 import type { RoomOverview } from "./rooms.ts";
 
 /** The examples go on with the room that `POST /v1/rooms` has added. */
@@ -39,14 +33,16 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     params: v.object({ room: roomParameter }),
     returns: roomSchema,
     answers: { 404: NO_ROOM },
+    versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
     run: ({ params }, { rooms }) => roomDocument(knownView(params.room, rooms)),
   }),
   operation({
     at: "POST /v1/rooms",
     summary: "Add a room",
-    needs: "administrator",
+    needs: "admin",
     body: newRoomBody,
     returns: roomSchema,
+    location: ({ room }) => `/v1/rooms/${room}`,
     answers: { 201: "The new room.", 409: NAME_TAKEN },
     run: async ({ body, caller, context }, { rooms }) => {
       const { room, changes } = additionOf(body, context.use(roomsFeature));
@@ -55,13 +51,14 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     },
   }),
   operation({
-    at: "PUT /v1/rooms/{room}",
+    at: "PATCH /v1/rooms/{room}",
     summary: 'Change a room. A missing field stays, and "" deletes a floor or a building',
-    needs: "administrator",
+    needs: "admin",
     params: ofRoom,
     body: roomSettingsBody,
     returns: roomSchema,
     answers: { 404: NO_ROOM, 409: NAME_TAKEN },
+    versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
     run: async ({ params, body, caller }, { rooms }) => {
       const before = roomDocument(knownView(params.room, rooms));
       await caller.change([roomChange(before, body)]);
@@ -70,23 +67,24 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
   }),
   operation({
     at: "DELETE /v1/rooms/{room}",
-    summary: "Delete a room with its targets, rules, calendar and links. Its history stays",
-    needs: "administrator",
+    summary: "Delete a room with its targets, rules, calendar and API tokens. Its history stays",
+    needs: "admin",
     params: ofRoom,
+    query: v.strictObject({
+      dry_run: optionalField(v.picklist(["yes", "no"]), "yes: only check that it can be deleted."),
+    }),
     answers: { 204: "Deleted.", 404: NO_ROOM, 409: NOT_EMPTY },
-    run: ({ params, caller, context }, { rooms }) =>
-      caller.change(deletionOf(knownView(params.room, rooms), context.use(roomsFeature)).changes),
-  }),
-  operation({
-    at: "POST /v1/changes/room",
-    summary: "The changes that add or delete a room, for you to sign. It stores nothing",
-    needs: "administrator",
-    body: roomChangesBody,
-    returns: roomChangesSchema,
-    answers: { 404: NO_ROOM, 409: `${NAME_TAKEN} Or: ${NOT_EMPTY}` },
-    run: ({ body, context }, { rooms }) =>
-      "add" in body
-        ? additionOf(body.add, context.use(roomsFeature))
-        : deletionOf(knownView(body.delete, rooms), context.use(roomsFeature)),
+    versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
+    run: ({ params, query, caller, context }, { rooms }) => {
+      const { changes } = deletionOf(knownView(params.room, rooms), context.use(roomsFeature));
+      return query.dry_run === "yes" ? caller.check(changes) : caller.change(changes);
+    },
   }),
 ];
+
+/** The fields of a room that people can change. Its readings are not part of its ETag. */
+function settingsOf(text: string, rooms: RoomOverview): object | undefined {
+  const key = findRoom(text, rooms.list());
+  const view = rooms.list().find(({ room }) => room === key);
+  return view && [view.name, view.floor, view.building, view.bookable];
+}

@@ -4,7 +4,6 @@ import { roomKey } from "#base/text/room-name";
 import { optionalField, roomKindParameter, roomParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { operation, orRefuse, Refused } from "#feature/operation";
-import { visitorAddress } from "../people/phones.ts";
 import { newRoomChanges, targetChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
@@ -33,7 +32,7 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
   }),
   operation({
     at: "PUT /v1/targets/{room}/{kind}",
-    summary: "Set a target, as a visitor or with a link",
+    summary: "Set a target",
     needs: "use",
     params: ofKind,
     query: v.strictObject({
@@ -44,12 +43,13 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
     answers: { 200: "The new target.", 404: NO_ROOM, 422: "The value does not fit the kind." },
     run: async ({ params: { room: text, kind }, query, body, caller, context }, { rooms }) => {
       const { targets } = context.use(roomsFeature);
-      const mayCreate = query.create === "yes" && caller.role === "administrator";
+      const mayCreate = query.create === "yes" && caller.role === "admin";
       const isNew = mayCreate && findRoom(text, rooms.list()) === undefined;
       const room = isNew ? roomKey(text) : knownRoom(text, rooms);
       const value = orRefuse(targetValue(kind, body.value));
-      const visitor = caller.signer ? undefined : visitorAddress(await caller.host(), caller.ip);
-      const before = targets.before(room, kind, visitor);
+      // People press the dashboard's buttons several times, but a command is a step of its own.
+      const author = caller.kind === "root" ? undefined : (await caller.author()).name;
+      const before = targets.before(room, kind, author);
       const target = targetChange(room, kind, value, before, targets.get(room, kind)?.value);
       await caller.change([...(isNew ? newRoomChanges(text) : []), target]);
       return oneTarget(room, kind, targets, rooms);

@@ -1,4 +1,4 @@
-// Builds the changes of registered hosts. The page, the commands and the demo share it.
+// Builds the changes of registered hosts.
 
 import type { Change } from "#base/change";
 import type { RegistrationDocument } from "./schemas.ts";
@@ -20,11 +20,4 @@ export function renameChanges(hosts: readonly RegistrationDocument[], name: stri
 /** Removes a person with all her hosts. */
 export function removalChanges(hosts: readonly { readonly mac: string }[]): Change[] {
   return hosts.map(({ mac }) => phoneChange(mac));
-}
-
-export const CODE_DIGITS = 8;
-
-/** A code for `phoneChange`, from `CODE_DIGITS` secret random numbers of 32 bits. */
-export function codeOf(random: Uint32Array): string {
-  return [...random].map((number) => number % 10).join("");
 }

@@ -11,6 +11,7 @@ import { networkFeature } from "../network/feature.ts";
 import { peopleMetrics } from "./metrics.ts";
 import { peopleOperations } from "./operations.ts";
 import { People } from "./people.ts";
+import { phonePermission } from "./phones.ts";
 import { personFor } from "./privacy.ts";
 import { NameRequests } from "./requests.ts";
 import * as schemas from "./schemas.ts";
@@ -28,7 +29,8 @@ export const peopleFeature: Feature<People> = {
       documentOf: (person, reader) => personFor(reader, person),
     }),
   ],
-  checkChanges: (changes, people, asker) => people.check(changes, asker),
+  permissions: [phonePermission],
+  checkChanges: (changes, people, requester) => people.check(changes, requester),
   create(context) {
     const { run, use } = context;
     const people = new People(context, use(networkFeature), run(new NameRequests(context)));

@@ -52,6 +52,18 @@ export const peopleOperations: readonly Operation<People>[] = [
     run: ({ caller }, people) => people.list().map((one) => personFor(audienceOf(caller), one)),
   }),
   operation({
+    at: "GET /v1/people/{person}",
+    summary: "One registered person, and whether they are in",
+    params: v.object({ person }),
+    returns: personSchema,
+    answers: { 404: "Unknown person." },
+    run: ({ params, caller }, people) => {
+      const found = people.list().find((one) => isSamePerson(one.person, params.person));
+      if (found === undefined) throw new Refused(404, `nobody is called "${params.person}"`);
+      return personFor(audienceOf(caller), found);
+    },
+  }),
+  operation({
     at: "PUT /v1/people/{person}/devices/{mac}",
     summary: "Register your own device",
     needs: "use",
@@ -70,7 +82,7 @@ export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "DELETE /v1/people/{person}/devices/{mac}",
     summary: "Remove one of your devices. All Pis wipe the name",
-    needs: "use",
+    needs: "view",
     params: personHostParams,
     answers: { 204: "Removed." },
     run: async ({ params: { person: name, mac }, caller, context }) => {
@@ -91,7 +103,7 @@ export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "DELETE /v1/people/{person}",
     summary: "Remove a person with all devices. All Pis wipe the name",
-    needs: "use",
+    needs: "view",
     params: v.object({ person }),
     answers: { 204: "Removed.", 404: "Unknown person." },
     run: ({ params, caller, context }) =>
@@ -105,7 +117,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     answers: { 403: "This is another person.", 404: "Unknown person." },
     run: async ({ params, caller, context }) => {
       const isOwn = isSamePerson((await caller.host())?.owner, params.person);
-      if (!isOwn && caller.role !== "administrator") {
+      if (!isOwn && caller.role !== "admin") {
         throw new Refused(403, "these are not your devices: ask on one of them, or sign in");
       }
       return registrationsOf(context.replica, params.person);
@@ -133,6 +145,24 @@ export const peopleOperations: readonly Operation<People>[] = [
       const document: CallerDocument = { ...host, person: owner, code };
       const cookie = { "Set-Cookie": cookieFor({ person: owner, mac, code }) };
       return new Encoded("application/json", `${visibleJson(document)}\n`, { headers: cookie });
+    },
+  }),
+  operation({
+    at: "DELETE /v1/me",
+    summary: "Remove the device that sends the request. This also works in a closed office",
+    needs: "nothing",
+    answers: {
+      204: "The device is no longer registered.",
+      404: "This Pi can't tell which device sent the request.",
+    },
+    run: async ({ caller }) => {
+      const host = await caller.host();
+      if (host === undefined) {
+        const fix = "Send the request from that device, directly to a Pi in the same network.";
+        throw new Refused(404, `This Pi can't tell which device is yours. ${fix}`);
+      }
+
+      if (host.owner !== undefined) await caller.change([phoneChange(host.mac)]);
     },
   }),
   operation({

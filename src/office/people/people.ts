@@ -2,8 +2,9 @@ import type { Change } from "#base/change";
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { CallingHost, RequestSender } from "#feature/caller";
-import type { ChangeAsker, FeatureContext } from "#feature/feature";
+import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
+import type { Requester } from "#feature/permission";
 import type { Network } from "../network/network.ts";
 import { ownersByMac } from "../network/owners.ts";
 import { phoneTable } from "../network/tables.ts";
@@ -44,9 +45,9 @@ export class People {
   }
 
   /** Throws `Refused` for registrations that the sender may not make, or that would not work. */
-  check(changes: readonly Change[], asker: ChangeAsker): void {
+  check(changes: readonly Change[], requester: Requester): void {
     const { replica } = this.context;
-    checkPhones(replica, changes, asker);
+    checkPhones(replica, changes, requester);
     checkWatches(replica, changes);
     for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);

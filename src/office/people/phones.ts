@@ -1,7 +1,6 @@
 import type { Change } from "#base/change";
-import type { CallingHost } from "#feature/caller";
-import type { ChangeAsker } from "#feature/feature";
 import { Refused } from "#feature/operation";
+import { permission, type Requester } from "#feature/permission";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import type { RegisterWrite } from "#mesh/tables/register";
 import { ownersByMac } from "../network/owners.ts";
@@ -9,27 +8,27 @@ import { personKey } from "../network/shared/person-name.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
 import { isIpAddress } from "./shared/visitor-address.ts";
 
-/** The `who` of the changes that come by MQTT, which does not say who sent a message. */
-export const BY_MQTT = "Home Assistant";
-
-/** The `who` of a visitor. A registered phone has its MAC, so that the name goes when it does. */
-export function visitorAddress(host: CallingHost | undefined, ip = "127.0.0.1"): string {
-  return host?.owner === undefined ? ip : host.mac;
-}
-
 /**
- * The author of a write, for people. Any Pi can claim any visitor, and anybody can register a
- * phone under a free name, so a visitor is never shown by a name alone.
+ * The author of a write, for display. Anybody can register a phone under a free name, so a visitor
+ * is never shown by a name alone.
  */
 export function writerOf(
   replica: Replica,
-  { author, who = "" }: Pick<RegisterWrite<unknown, unknown>, "author" | "who">,
+  { author }: Pick<RegisterWrite<unknown, unknown>, "author">,
 ): { readonly who: string; readonly phone_of?: string; readonly anonymous?: true } {
-  if (author !== undefined) return { who: author.name };
-  const owner = ownersByMac(replica).get(who);
+  if (author !== undefined && author.kind !== "visitor") return { who: author.name };
+
+  const address = author?.name ?? "";
+  const owner = ownersByMac(replica).get(address);
   if (owner !== undefined) return { who: `${owner}'s phone`, phone_of: owner };
-  return isIpAddress(who) || who === BY_MQTT ? { who } : { who: "a visitor", anonymous: true };
+  return isIpAddress(address) ? { who: address } : { who: "a visitor", anonymous: true };
 }
+
+/** `checkPhones` decides whose phone it is. Removing your own phone needs no role at all. */
+export const phonePermission = permission(
+  phoneTable,
+  ({ value }, { role }) => value === undefined || role === "use",
+);
 
 /** The registrations of a person's hosts. */
 export function phonesOf(replica: Replica, person: string) {
@@ -43,10 +42,10 @@ export function phonesOf(replica: Replica, person: string) {
 export function checkPhones(
   replica: Replica,
   changes: readonly Change[],
-  { author, host }: ChangeAsker,
+  { role, host }: Requester,
 ): void {
   const own = host?.mac ?? "";
-  const isAdministrator = author?.role === "administrator";
+  const isAdministrator = role === "admin";
   const owners = ownersByMac(replica);
   for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
     const owner = owners.get(mac);

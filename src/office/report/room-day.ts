@@ -4,7 +4,7 @@
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
-import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { ChartSteps, StepFigure } from "../history/chart-steps.ts";
 import type { Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";

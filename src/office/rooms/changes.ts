@@ -1,16 +1,10 @@
-// Builds the changes of rooms that people sign. The page, the commands and the demo share it.
+// Builds the changes of rooms, their targets and the floor plans.
 
 import { base64urlnopad } from "@scure/base";
 import type { Change } from "#base/change";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { PlanPicture, PlanPlace, RoomDocument } from "./schemas.ts";
-
-/** As base64, a part of the plan's picture has to fit into the value of a register. */
-const PART_BYTES_MAX = 3_000;
-/** Every Pi holds all pictures, and one Pi may have written them all: about 800 kB. */
-export const PARTS_MAX = 16;
-export const PICTURES_MAX = 12;
-export const PICTURE_BYTES_MAX = PARTS_MAX * PART_BYTES_MAX;
+import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 
 /** In the unit of its kind. Null: no target. */
 type Wanted = number | boolean | null;

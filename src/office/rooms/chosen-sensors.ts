@@ -1,7 +1,7 @@
 import type { Kind } from "#base/readings/kind";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { deviceOfSensor } from "../devices/changes.ts";
 import { isPushed, isWirelessSensor, officeDevices } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import type { RoomRule } from "./room-rule.ts";
 import { chosenSensorTable } from "./tables.ts";

@@ -2,8 +2,8 @@ import { isName } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import type { OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { deviceOfSensor } from "../devices/changes.ts";
 import { type Device, officeDevices } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
   type StoredReading,
   type StoredSample,

@@ -1,8 +1,8 @@
 // Rooms: the values of each room, computed on every Pi from the readings of all.
 //
 // Administrators add, name and delete rooms, and set the sensor that a room shows and the floor
-// plans. Targets are also set with links, and by visitors within bounds. Each Pi writes the rooms
-// of its configuration, and what its door counters have counted.
+// plans. Targets are also set with API tokens, and by visitors within bounds. Each Pi writes the
+// rooms of its configuration, and what its door counters have counted.
 //
 // When a Pi dies, the values of its sensors are marked as old, and other sensors of the room take
 // over. Everything that people set through it stays.
@@ -10,6 +10,9 @@
 import type { Feature } from "#feature/feature";
 import { Rooms } from "./office-rooms.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
+import { roomPermissions } from "./permissions.ts";
+import { planOperations } from "./plan/operations.ts";
+import { leftRoomChanges } from "./room-life.ts";
 import * as schemas from "./schemas.ts";
 import { ROOM_TABLES } from "./tables.ts";
 import { thermostatTable } from "./targets/tables.ts";
@@ -18,7 +21,9 @@ export const roomsFeature: Feature<Rooms> = {
   tag: "Rooms and readings",
   tables: [...ROOM_TABLES, thermostatTable],
   schemas,
-  operations: roomOperations,
+  operations: [...roomOperations, ...planOperations],
+  permissions: roomPermissions,
   checkChanges: checkRoomChanges,
+  impliedChanges: (changes, { context }) => leftRoomChanges(changes, context.replica),
   create: (context) => context.run(new Rooms(context)),
 };

@@ -1,7 +1,7 @@
 import { oncePer } from "#base/once-per";
 import { gauge, type Metric } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
-import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { ReadingView, TargetView } from "./views.ts";
 
 /** All readings as metrics: value, age, and whether it is simulated. */

@@ -2,30 +2,43 @@ import * as v from "valibot";
 import type { Change } from "#base/change";
 import { valueAndAge } from "#base/readings/measurement";
 import { type Caller, meets } from "#feature/caller";
-import type { ChangeAsker } from "#feature/feature";
-import { kindParameter, list, optionalField, textParameter } from "#feature/fields";
+import {
+  kindParameter,
+  list,
+  optionalField,
+  roomKindParameter,
+  roomParameter,
+  textParameter,
+} from "#feature/fields";
 import type { Operation } from "#feature/operation";
-import { Encoded, encodedJson, operation, orRefuse, Refused } from "#feature/operation";
-import { deviceOfSensor } from "../devices/changes.ts";
+import { encodedJson, operation, orRefuse, Refused } from "#feature/operation";
+import type { Requester } from "#feature/permission";
+import { deviceChange } from "../devices/changes.ts";
 import { type Device, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
 import type { PushedSensors } from "../sensors/pushed-sensors.ts";
+import { sensorChoice } from "./changes.ts";
 import { hasPlaceForDoors } from "./door-counter.ts";
 import type { Rooms } from "./office-rooms.ts";
-import { pictureBytes, planPictures } from "./plan.ts";
-import { checkEmpty, checkNameIsFree, keepLeftRooms } from "./room-life.ts";
+import { checkEmpty, checkNameIsFree } from "./room-life.ts";
 import { knownOrNewRoom, knownRoom } from "./room-of-request.ts";
-import { planSchema, pushBody, pushedSchema, readingSchema, readingsJson } from "./schemas.ts";
-import { chosenSensorTable, keptRoomTable, placeTable, roomTable, targetTable } from "./tables.ts";
+import {
+  pushBody,
+  pushedSchema,
+  readingSchema,
+  readingsJson,
+  sensorChoiceBody,
+} from "./schemas.ts";
+import { chosenSensorTable, roomTable, targetTable } from "./tables.ts";
 import { checkVisitorTarget } from "./targets/targets.ts";
 
 const LISTED_SENSORS_MAX = 20;
 const NO_ROOM = "Unknown room.";
-/** An SVG picture can neither run scripts nor load anything. */
-const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
 
 export const roomOperations: readonly Operation<Rooms>[] = [
   operation({
@@ -74,7 +87,6 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       422: "A value, unit or time is impossible, or the device is in another room.",
     },
     run: async ({ body, caller, context }, rooms) => {
-      const { link } = caller;
       const devices = context.use(devicesFeature);
       const { sensors, pushed } = context.use(sensorsFeature);
       const sent = [body].flat();
@@ -90,9 +102,12 @@ export const roomOperations: readonly Operation<Rooms>[] = [
         return { ...one, ...measured.value, ...(room && { room }), sensor: device.id };
       });
       for (const { sensor, room = devices.roomOf(sensor) } of readings) {
-        const floor = link?.floor && rooms.list().find((one) => one.room === room)?.floor;
-        if ((link?.room ?? room) === room && floor === link?.floor) continue;
-        throw new Refused(403, "this link is not for the sensor's room: ask for another one");
+        const floor = caller.floor && rooms.list().find((one) => one.room === room)?.floor;
+        if ((caller.room ?? room) === room && floor === caller.floor) continue;
+        throw new Refused(
+          403,
+          "This API token is limited to another room or floor than the sensor's.",
+        );
       }
 
       await pushed.open(readings.map(({ sensor }) => sensor));
@@ -101,26 +116,40 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     },
   }),
   operation({
-    at: "GET /v1/plan",
-    summary: "The picture of each floor, and the places of the rooms on them",
-    returns: planSchema,
-    run: ({ context: { replica } }) => ({
-      pictures: planPictures(replica),
-      places: Object.fromEntries(placeTable.rows(replica).map(({ key, value }) => [key, value])),
-    }),
+    at: "PUT /v1/chosen-sensors/{room}/{kind}",
+    summary: "Choose the one sensor whose value a room shows",
+    needs: "admin",
+    params: ofKind,
+    body: sensorChoiceBody,
+    answers: { 204: "The sensor was chosen.", 404: NO_ROOM, 422: "There is no such device." },
+    run: ({ params, body, caller, context }, rooms) => {
+      const choice = sensorChoice(knownRoom(params.room, rooms), params.kind, body.sensor);
+      // A room can only choose an adopted device.
+      const device = officeDevices(context.replica).get(deviceOfSensor(body.sensor));
+      if (device === undefined || device.isAdopted) return caller.change([choice]);
+      return caller.change([deviceChange(device.id, device.settings), choice]);
+    },
   }),
   operation({
-    at: "GET /v1/plan/pictures/{id}",
-    summary: "The picture of a floor's plan",
-    params: v.object({ id: v.pipe(v.string(), v.examples(["ground-floor"])) }),
-    returns: "image/*",
-    answers: { 404: "There is no such picture." },
-    run: ({ params, context: { replica } }) => {
-      const picture = planPictures(replica).find(({ id }) => id === params.id);
-      if (!picture) throw new Refused(404, "there is no such picture: see /v1/plan");
-      const headers = { "Cache-Control": "no-cache", "Content-Security-Policy": PICTURE_POLICY };
-      return new Encoded(picture.type, pictureBytes(replica, picture), { headers });
+    at: "GET /v1/chosen-sensors/{room}/{kind}",
+    summary: "Get the sensor that a room has chosen for one kind of reading",
+    params: ofKind,
+    returns: sensorChoiceBody,
+    answers: { 404: "The room is unknown, or it uses all of its sensors." },
+    run: ({ params: { room: text, kind }, context }, rooms) => {
+      const sensor = chosenSensorTable.get(context.replica, { room: knownRoom(text, rooms), kind });
+      if (sensor === undefined) throw new Refused(404, "This room uses all of its sensors.");
+      return { sensor };
     },
+  }),
+  operation({
+    at: "DELETE /v1/chosen-sensors/{room}/{kind}",
+    summary: "Let a room use all of its sensors again",
+    needs: "admin",
+    params: ofKind,
+    answers: { 204: "The room uses all of its sensors.", 404: NO_ROOM },
+    run: ({ params, caller }, rooms) =>
+      caller.change([sensorChoice(knownRoom(params.room, rooms), params.kind)]),
   }),
 ];
 
@@ -137,13 +166,8 @@ function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Calle
   throw new Refused(404, `no push sensor "${idOrName}"; the office has: ${list}${more}`);
 }
 
-/** Refuses values that nothing can ever obey. */
-function checkEffect(changes: readonly Change[], { context }: Rooms): void {
-  for (const { key, value } of targetTable.writtenBy(changes)) {
-    if (value?.preset === undefined || key.kind === "temperature") continue;
-    throw new Refused(422, `${key.kind} has no presets: send a value`);
-  }
-
+/** Refuses the choice of a sensor whose device does not exist. */
+function checkChosenSensors(changes: readonly Change[], { context }: Rooms): void {
   const added = deviceTable.writtenBy(changes).map(({ key }) => key);
   for (const { value } of chosenSensorTable.writtenBy(changes)) {
     if (value === undefined) continue;
@@ -153,11 +177,11 @@ function checkEffect(changes: readonly Change[], { context }: Rooms): void {
   }
 }
 
-/** Refuses a taken name, the deletion of a room in use, and a visitor's misleading target. */
+/** Refuses a taken name, the deletion of a room in use, and a visitor's extreme target. */
 export function checkRoomChanges(
   changes: readonly Change[],
   rooms: Rooms,
-  asker: ChangeAsker,
+  requester: Requester,
 ): void {
   for (const { key: room, value } of roomTable.writtenBy(changes)) {
     const name = value?.name;
@@ -165,23 +189,10 @@ export function checkRoomChanges(
     if (value?.deleted) checkEmpty(room, rooms);
     else if (isNew) checkNameIsFree(name, room, rooms);
   }
-  checkEffect(changes, rooms);
-  if (asker.author?.role === "administrator") {
-    keepLeftRooms(changes, rooms.context);
-    return;
-  }
+  checkChosenSensors(changes, rooms);
+  if (requester.kind !== "visitor") return;
 
-  if (keptRoomTable.writtenBy(changes).length > 0) {
-    throw new Refused(401, "only administrators add rooms: sign in");
-  }
   for (const { key, value } of targetTable.writtenBy(changes)) {
-    const { room, kind } = key;
-    // Only administrators create a room by its target.
-    if (knownRoom(room, rooms) !== room) throw new Refused(404, `there is no room ${room}`);
-    if (asker.author !== undefined || value === undefined) continue;
-    orRefuse(checkVisitorTarget(kind, value.value));
-    const befores = [undefined, asker.who].map((who) => rooms.targets.before(room, kind, who));
-    if ([...befores, rooms.targets.get(room, kind)?.value].includes(value.before)) continue;
-    throw new Refused(409, "somebody has just changed this target: try again");
+    if (value !== undefined) orRefuse(checkVisitorTarget(key.kind, value.value));
   }
 }

@@ -5,7 +5,6 @@
 import type { Change } from "#base/change";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
-import { linkTable } from "#feature/writers";
 import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
@@ -15,9 +14,9 @@ import { nodeName, roomOfNode } from "../nodes/nodes.ts";
 import { piTable } from "../nodes/tables.ts";
 import { FIRST_RULE_KEY } from "../settings/shared/ready-rules.ts";
 import { settingsTable } from "../settings/tables.ts";
-import { roomChange } from "./changes.ts";
-import { roomCalled } from "./find-room.ts";
-import type { NewRoom, RoomChangesDocument } from "./schemas.ts";
+import { newRoomChanges, roomChange } from "./changes.ts";
+import { findRoom, roomCalled } from "./find-room.ts";
+import type { NewRoom } from "./schemas.ts";
 import { roomDocument } from "./schemas.ts";
 import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
 import type { FullRoomView, RoomView } from "./views.ts";
@@ -26,6 +25,12 @@ import type { FullRoomView, RoomView } from "./views.ts";
 interface KnownRooms {
   readonly context: NodeContext;
   list(): readonly RoomView[];
+}
+
+/** The key of a room, and the changes that add or delete it. */
+export interface RoomChanges {
+  readonly room: string;
+  readonly changes: readonly Change[];
 }
 
 /** How many Pis and devices a refusal names. */
@@ -96,14 +101,21 @@ function titleOf(room: string, rooms: KnownRooms): string {
 }
 
 /** The changes that add a room. It inherits nothing but the history from an earlier one. */
-export function additionOf(wanted: NewRoom, rooms: KnownRooms): RoomChangesDocument {
+export function additionOf(wanted: NewRoom, rooms: KnownRooms): RoomChanges {
   checkNameIsFree(wanted.name, "", rooms);
   const room = roomKey(wanted.name);
   return { room, changes: [...clearingChanges(room, rooms), roomChange({ room }, wanted)] };
 }
 
+/** The room that somebody has named for a device or a Pi. An unknown room is added. */
+export function existingOrAdded(text: string, rooms: KnownRooms): RoomChanges {
+  const room = findRoom(text, rooms.list());
+  if (room !== undefined) return { room, changes: [] };
+  return { room: roomKey(text), changes: newRoomChanges(text) };
+}
+
 /** The changes that delete a room. Its name and floor stay, for the reports of the past. */
-export function deletionOf(view: FullRoomView, rooms: KnownRooms): RoomChangesDocument {
+export function deletionOf(view: FullRoomView, rooms: KnownRooms): RoomChanges {
   const { room } = view;
   checkEmpty(room, rooms);
 
@@ -131,7 +143,7 @@ function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
   });
 }
 
-/** Deletes a room's place, each row whose key names it as `room`, and the links only for it. */
+/** Deletes a room's place, and each row whose key names it as `room`. */
 function clearingChanges(room: string, { context }: KnownRooms): Change[] {
   const { replica, mesh } = context;
   const keys = mesh.tables.registers.flatMap((table) =>
@@ -140,15 +152,13 @@ function clearingChanges(room: string, { context }: KnownRooms): Change[] {
       .filter(({ key }) => (table.name === placeTable.name ? key : Object(key).room) === room)
       .map(({ key }) => table.entryKey(key)),
   );
-  const links = linkTable.rows(replica).filter(({ value }) => value.room === room);
-  return [...keys, ...links.map(({ key }) => linkTable.entryKey(key))].map((key) => ({ key }));
+  return keys.map((key) => ({ key }));
 }
 
-/** Keeps the rooms that devices leave by these changes, alone or with their Pi. */
-export function keepLeftRooms(changes: readonly Change[], context: NodeContext): void {
-  const { replica } = context;
+/** The changes that keep the rooms which devices leave, alone or with their Pi. */
+export function leftRoomChanges(changes: readonly Change[], replica: Replica): Change[] {
   const written = [...deviceTable.writtenBy(changes), ...piTable.writtenBy(changes)];
-  if (written.length === 0) return;
+  if (written.length === 0) return [];
 
   const newRooms = new Map<string, unknown>(written.map(({ key, value }) => [key, value?.room]));
   const leftBy = ({ id, pi, room }: Device) => {
@@ -159,6 +169,5 @@ export function keepLeftRooms(changes: readonly Change[], context: NodeContext):
   };
   const left = new Set([...officeDevices(replica).values()].flatMap(leftBy));
   for (const room of recordedRooms(replica).kept) left.delete(room);
-  // If the disk fails, the changes themselves are refused next.
-  for (const room of left) keptRoomTable.setAsVisitor(context, room, true);
+  return [...left].map((room) => keptRoomTable.change(room, true));
 }

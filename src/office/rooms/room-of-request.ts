@@ -38,7 +38,7 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
   const all = rooms.list();
   const found = findRoom(text, all);
   if (found !== undefined) return found;
-  // It lists no rooms, because a link that only sends readings may not read them.
+  // It lists no rooms, because a token that only sends readings may not read them.
   if (roomCalled(text, "", all) !== undefined) {
     throw new Refused(404, `several rooms are called "${text}": send the key of one`);
   }

@@ -2,7 +2,7 @@ import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { KINDS, type Kind } from "#base/readings/kind";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
-import { deviceOfSensor } from "../devices/changes.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 
 /** The value of one sensor. Booleans are 1 and 0. */
 export interface SensorValue {

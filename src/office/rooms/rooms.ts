@@ -7,7 +7,6 @@ import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
-import { deviceOfSensor } from "../devices/changes.ts";
 import {
   type Device,
   failureRow,
@@ -19,6 +18,7 @@ import {
   officeDevices,
   reportingPis,
 } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
   freshMs,
   type StoredReading,

@@ -20,7 +20,7 @@ import {
   wholeNumber,
   word,
 } from "#feature/fields";
-import { channelOf, deviceOfSensor } from "../devices/changes.ts";
+import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import { ROOM_STATES, roomState, STATE_REASONS } from "./room-state.ts";
 import type { FullRoomView, ReadingView, TargetView } from "./views.ts";
 
@@ -108,11 +108,11 @@ export const targetSchema = v.object({
   by: described(v.string(), "The Pi on which it was set."),
   who: described(
     v.string(),
-    "The administrator or link that signed it. A visitor: `Ana's phone`, or an IP.",
+    "The name of the administrator or API token. For a visitor: `Ana's phone`, or an IP address.",
   ),
   phone_of: optionalField(v.string(), "The owner of the visitor's phone."),
   anonymous: optionalField(v.literal(true), "Nothing is known about the visitor."),
-  visitor: described(v.boolean(), "Nobody signed it, so `who` is not proved."),
+  visitor: described(v.boolean(), "It was set without credentials, so `who` is not proved."),
   usual: described(v.boolean(), "It is the usual temperature of the thermostat."),
   undo: described(v.nullable(value), "The target before this change; null: there was none."),
   at: time,
@@ -208,16 +208,10 @@ export type NewRoom = v.InferOutput<typeof newRoom>;
 export const newRoomBody = v.pipe(newRoom, v.examples([{ name: "Library", floor: "2" }]));
 export const roomSettingsBody = v.pipe(v.partial(newRoom), v.examples([{ floor: "2" }]));
 
-export const roomChangesBody = v.pipe(
-  v.union([v.strictObject({ add: newRoom }), v.strictObject({ delete: roomOfRequest })]),
-  v.examples([{ add: { name: "Archive" } }]),
+export const sensorChoiceBody = v.pipe(
+  v.strictObject({ sensor: described(v.string(), "The id of a device, or `ID.PART`.") }),
+  v.examples([{ sensor: "desk" }]),
 );
-
-export const roomChangesSchema = v.object({
-  room: described(v.string(), "The key of the room."),
-  changes: list(v.object({ key: v.string(), value: v.optional(v.unknown()) })),
-});
-export type RoomChangesDocument = v.InferOutput<typeof roomChangesSchema>;
 
 export function roomDocument(room: FullRoomView): RoomDocument {
   const { state, likelihood } = room.occupancy ?? {};
@@ -266,6 +260,17 @@ export const planPictureSchema = v.object({
   type: v.picklist(["image/svg+xml", "image/png", "image/webp"]),
 });
 export type PlanPicture = v.InferOutput<typeof planPictureSchema>;
+
+export const placeBody = v.pipe(placeSchema, v.examples([{ x: 0.2, y: 0.5 }]));
+
+export const pictureBody = v.pipe(
+  v.strictObject({
+    floor: v.pipe(planPictureSchema.entries.floor, v.maxLength(2 * PLACE_LENGTH_MAX + 1)),
+    type: planPictureSchema.entries.type,
+    data: described(v.string(), "The picture in base64. It may have up to 48,000 bytes."),
+  }),
+  v.examples([{ floor: "2", type: "image/svg+xml", data: "PHN2Zy8+" }]),
+);
 
 export const planSchema = v.object({
   pictures: list(planPictureSchema),

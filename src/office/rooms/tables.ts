@@ -1,20 +1,15 @@
 import * as v from "valibot";
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
-import type { NodeId } from "#base/id";
 import { type Kind, ROOM_KINDS, targetRange } from "#base/readings/kind";
 import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { PRESETS } from "#config/shared/thermostat-modes";
 import { roomOfRequest } from "#feature/fields";
-import { administrator, administrators, linkHolder, linkTable } from "#feature/writers";
-import type { Replica } from "#mesh/protocol/replica/replica";
 import { keyOfParts, nameKey, numberKey, singleKey, wordKey } from "#mesh/tables/keys";
 import { nodeIdField, ownTable } from "#mesh/tables/own-table";
-import { type Author, register } from "#mesh/tables/register";
+import { register } from "#mesh/tables/register";
 import { sensorKey } from "../devices/tables.ts";
-import { isVisitorTarget } from "../settings/shared/visitor-targets.ts";
-import { decidesOnVisitors, visitorsMay } from "../settings/tables.ts";
-import { PARTS_MAX, PICTURES_MAX } from "./changes.ts";
 import { floorOrBuilding, placeSchema, planPictureSchema } from "./schemas.ts";
+import { PARTS_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 
 const lists = ["rooms"];
 interface RoomAndKind {
@@ -45,13 +40,6 @@ export const targetTable = register<RoomAndKind, StoredTarget>({
   name: "target",
   key: roomAndKind,
   schema: ({ kind }) => TARGET_SCHEMAS[kind],
-  writers: {
-    dependsOn: (entryKey) => decidesOnRoomUsers(entryKey) || decidesOnVisitors(entryKey),
-    author: (replica, signer, { key, value }) =>
-      value === undefined ? administrator(replica, signer) : roomUser(replica, signer, key.room),
-    visitor: (replica, { key, value }) =>
-      value !== undefined && isVisitorTarget(key.kind, value.value) && visitorsMay(replica).targets,
-  },
   log: "with value",
   example: { key: { room: "lab", kind: "temperature" }, value: { value: 21, before: null } },
   lists: [...lists, "thermostats"],
@@ -62,7 +50,6 @@ export const chosenSensorTable = register({
   name: "chosen-sensor",
   key: roomAndKind,
   schema: v.string(),
-  writers: administrators,
   log: "with value",
   example: {
     key: { room: "lab", kind: "temperature" },
@@ -83,21 +70,19 @@ export const roomTable = register({
     /** See `room-life.ts`. */
     deleted: v.optional(v.literal(true)),
   }),
-  writers: administrators,
   log: "with value",
   example: { key: "lab", value: { name: "Laboratory", floor: "2" } },
   lists,
 });
 
 /**
- * The rooms that a device has left, and that stay all the same. The Pi that carries the device's
+ * The rooms that a device has left, and that stay all the same. The Pi that receives the device's
  * change writes this. It is a register, so that it outlives that Pi.
  */
 export const keptRoomTable = register({
   name: "kept-room",
   key: nameKey,
   schema: v.literal(true),
-  writers: { ...administrators, visitor: (_, { value }) => value !== undefined },
   log: "never",
   example: { key: "lab", value: true },
   lists,
@@ -121,30 +106,6 @@ export const configuredRoomsTable = ownTable({
   record: record({ rooms: many(nested(1, configuredRoom), CONFIGURED_ROOMS_MAX) }),
   lists,
 });
-
-/** The holder of a key, if she is an administrator or has a link to use this room. */
-export function roomUser(replica: Replica, signer: NodeId, room: string): Author | undefined {
-  return (
-    administrator(replica, signer) ??
-    linkHolder(replica, signer, (link) => {
-      if (link.role !== "use" || (link.room ?? room) !== room) return false;
-      return link.floor === undefined || floorsOf(replica, room).includes(link.floor);
-    })
-  );
-}
-
-/** Whether an entry with this key can change `roomUser`. */
-export function decidesOnRoomUsers(entryKey: string): boolean {
-  return [linkTable, roomTable, configuredRoomsTable].some((one) => one.isChangedBy(entryKey));
-}
-
-/** The floor that an administrator set, or else those that the Pis state. */
-function floorsOf(replica: Replica, room: string): readonly (string | undefined)[] {
-  const set = roomTable.get(replica, room);
-  if (set !== undefined) return [set.floor];
-  const stated = configuredRoomsTable.rows(replica).flatMap(({ value }) => value.rooms);
-  return stated.filter((one) => one.room === room).map(({ floor }) => floor);
-}
 
 /** The totals of people who went in and out past a door's sensor (`doors.ts`). */
 export const passagesTable = ownTable({
@@ -180,7 +141,6 @@ export const placeTable = register({
   name: "plan",
   key: nameKey,
   schema: placeSchema,
-  writers: administrators,
   log: "with value",
   example: { key: "lab", value: { x: 0.2, y: 0.5 } },
 });
@@ -196,7 +156,6 @@ export const pictureTable = register({
     ...v.omit(planPictureSchema, ["slot"]).entries,
     parts: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(PARTS_MAX)),
   }),
-  writers: administrators,
   log: "with value",
   example: { key: 0, value: { id: "a", floor: "2", type: "image/png", parts: 1 } },
 });
@@ -206,7 +165,6 @@ export const picturePartTable = register({
   name: "plan-picture-part",
   key: keyOfParts({ slot: slotKey, at: numberKey(PARTS_MAX - 1) }),
   schema: v.object({ id: v.string(), data: v.string() }),
-  writers: administrators,
   example: { key: { slot: 0, at: 0 }, value: { id: "a", data: "iVBORw" } },
 });
 

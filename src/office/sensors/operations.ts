@@ -1,6 +1,7 @@
+import * as v from "valibot";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "#base/readings/kind";
-import { list } from "#feature/fields";
-import { type Operation, operation } from "#feature/operation";
+import { list, textParameter } from "#feature/fields";
+import { type Operation, operation, Refused } from "#feature/operation";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { newDeviceId } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
@@ -15,7 +16,6 @@ export const searchOperations: readonly Operation<{ readonly search: DeviceSearc
   operation({
     at: "GET /v1/found-devices",
     summary: "The devices that any Pi reaches and nobody uses",
-    // They name the addresses of plugs that have no password.
     query: foundQuery,
     returns: list(foundSchema),
     answers: {
@@ -24,6 +24,19 @@ export const searchOperations: readonly Operation<{ readonly search: DeviceSearc
     run: ({ query, context }, { search }) => {
       if (query.look !== "no") search.look();
       return foundDocuments(context.use(devicesFeature));
+    },
+  }),
+  operation({
+    at: "GET /v1/found-devices/{id}",
+    summary: "One discovered device. This starts no search",
+    params: v.object({ id: textParameter("bme280") }),
+    returns: foundSchema,
+    answers: { 404: "No Pi has discovered an unused device with this id." },
+    run: ({ params, context }) => {
+      const found = foundDocuments(context.use(devicesFeature)).find(({ id }) => id === params.id);
+      if (found !== undefined) return found;
+
+      throw new Refused(404, "No discovered device has this id. See GET /v1/found-devices.");
     },
   }),
 ];

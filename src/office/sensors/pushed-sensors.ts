@@ -6,9 +6,9 @@ import { roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
-import { deviceOfSensor } from "../devices/changes.ts";
 import { type Device, isPushed, officeDevices, pushedPis } from "../devices/devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
   lastReadings,
   readingsIn,

@@ -13,12 +13,12 @@ import type { SensorConfig } from "#firmware-bridge/catalogue";
 import { type CheckedValue, type PushedValue, PushSensor } from "#firmware-bridge/sensors/push";
 import type { Sensor, SensorStatus } from "#firmware-bridge/sensors/sensor";
 import { createSensor } from "#firmware-bridge/sensors/sensors";
-import { ENTRIES_PER_ORIGIN_MAX, SHARES } from "#mesh/protocol/replica/origin-limits";
+import { ENTRIES_PER_ORIGIN_MAX, QUOTAS } from "#mesh/protocol/replica/origin-limits";
 import { explainWriteFailure } from "#mesh/tables/table";
-import { deviceOfSensor } from "../devices/changes.ts";
 import { type Device, isWirelessSensor, officeDevices, reachOf } from "../devices/devices.ts";
 import { OpenDevices } from "../devices/open-devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceProblemTable, passwordTable, unreachedTable } from "../devices/tables.ts";
 import { faultOfRecord } from "../nodes/fault-record.ts";
 import type { WifiSearch } from "./wireless/wifi-search.ts";
@@ -242,7 +242,7 @@ export class Sensors implements Service {
     const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;
     if (mesh.isClone) return err(explainWriteFailure("clone"));
     if (mesh.isForgotten) return err(explainWriteFailure("forgotten"));
-    if (mesh.isFull || filled > SHARES.measured) return err(explainWriteFailure("too-many"));
+    if (mesh.isFull || filled > QUOTAS.measurements) return err(explainWriteFailure("too-many"));
     return mesh.storeFailure ? err(explainWriteFailure(mesh.storeFailure)) : ok(undefined);
   }
 }

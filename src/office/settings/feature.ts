@@ -1,6 +1,6 @@
 // Settings: what is set once for all Pis of the office.
 //
-// Administrators sign them, and send them through any Pi. Each key and each rule is a row, so
+// Administrators change them through any Pi. Each key and each rule is a row, so
 // changes of different keys never displace each other. Every Pi checks a value before it applies
 // it, and holds all of them, secrets too.
 //

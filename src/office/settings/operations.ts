@@ -1,25 +1,55 @@
+import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
+import { itemName, mappingOf, type Values } from "#base/settings/values";
 import { meets } from "#feature/caller";
-import type { Operation } from "#feature/operation";
-import { encodedJson, operation } from "#feature/operation";
-import { settingsFormSchema, settingsSchema } from "./schemas.ts";
-import type { SharedSettings } from "./shared-settings.ts";
+import { list, textParameter } from "#feature/fields";
+import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
+import { ruleChange, settingChanges } from "./changes.ts";
+import {
+  type RuleDocument,
+  ruleBody,
+  ruleSchema,
+  type SettingsDocument,
+  settingsBody,
+  settingsFormSchema,
+  settingsSchema,
+} from "./schemas.ts";
 import { settingsDocument } from "./view.ts";
 
-export const settingsOperations: readonly Operation<SharedSettings>[] = [
+const INVALID = "A value is invalid, so nothing was changed. `errors` says which one.";
+const NO_SUCH_RULE = "There is no rule with this id.";
+const ruleParams = v.object({
+  id: v.pipe(
+    textParameter("stuffy"),
+    v.regex(
+      /^[a-z0-9][\w-]{0,39}$/,
+      'An id has up to 40 letters, digits, "-" and "_", ' +
+        "and starts with a lower-case letter or a digit.",
+    ),
+  ),
+});
+
+export const settingsOperations: readonly Operation[] = [
   operation({
     at: "GET /v1/settings",
     summary: "The settings that all Pis of the office share",
     returns: settingsSchema,
-    run: ({ caller, context }) =>
-      settingsDocument(context.replica, meets(caller, "administrator") ? "administrator" : "other"),
+    versionOf: (call) => settingsFor(call).values,
+    run: settingsFor,
   }),
   operation({
-    at: "GET /v1/settings/all",
-    summary: "The same, but refused if parts would be left out. Changes start from this",
-    needs: "administrator",
+    at: "PATCH /v1/settings",
+    summary: "Change settings with a JSON Merge Patch",
+    needs: "admin",
+    body: settingsBody,
+    bodyBytesMax: 512 * 1024,
     returns: settingsSchema,
-    run: ({ context }) => settingsDocument(context.replica, "administrator"),
+    versionOf: (call) => settingsFor(call).values,
+    answers: { 200: "All settings after the change.", 422: INVALID },
+    run: async (call) => {
+      await applyPatch(call, call.body);
+      return settingsFor(call);
+    },
   }),
   operation({
     at: "GET /v1/settings/schema",
@@ -28,4 +58,81 @@ export const settingsOperations: readonly Operation<SharedSettings>[] = [
     answers: { 200: "A schema of draft-07." },
     run: async () => encodedJson(await readBuiltFile("settings.schema.json")),
   }),
+  operation({
+    at: "GET /v1/rules",
+    summary: "List the rules. They are also part of the settings, as `advice`",
+    returns: list(ruleSchema),
+    run: rulesFor,
+  }),
+  operation({
+    at: "POST /v1/rules",
+    summary: "Add a rule",
+    needs: "admin",
+    body: ruleBody,
+    returns: ruleSchema,
+    location: ({ id }) => `/v1/rules/${id}`,
+    answers: { 201: "The new rule.", 422: INVALID },
+    run: (call) => saveRule(call, newItemName(call), call.body),
+  }),
+  operation({
+    at: "GET /v1/rules/{id}",
+    summary: "Get one rule",
+    params: ruleParams,
+    returns: ruleSchema,
+    versionOf: findRule,
+    answers: { 404: NO_SUCH_RULE },
+    run: knownRule,
+  }),
+  operation({
+    at: "PUT /v1/rules/{id}",
+    summary: "Replace a rule, or add a rule with this id",
+    needs: "admin",
+    params: ruleParams,
+    body: ruleBody,
+    returns: ruleSchema,
+    versionOf: findRule,
+    answers: { 200: "The rule.", 201: "The new rule.", 422: INVALID },
+    run: (call) => saveRule(call, call.params.id, call.body),
+  }),
+  operation({
+    at: "DELETE /v1/rules/{id}",
+    summary: "Delete a rule",
+    needs: "admin",
+    params: ruleParams,
+    versionOf: findRule,
+    answers: { 204: "The rule was deleted.", 404: NO_SUCH_RULE },
+    run: (call) => applyPatch(call, { advice: { [knownRule(call).id]: null } }),
+  }),
 ];
+
+function settingsFor({ caller, context }: Call): SettingsDocument {
+  return settingsDocument(context.replica, meets(caller, "admin") ? "administrator" : "other");
+}
+
+function applyPatch(call: Call, patch: Values): Promise<void> {
+  return call.caller.change(settingChanges(settingsFor(call), patch, newItemName(call)));
+}
+
+function newItemName({ context: { clock, random } }: Call): string {
+  return itemName(clock.wallMs(), random.next());
+}
+
+function rulesFor(call: Call): RuleDocument[] {
+  const rules = Object.entries(mappingOf(settingsFor(call).values.advice));
+  return rules.map(([id, rule]) => ({ id, rule: mappingOf(rule) }));
+}
+
+function findRule(call: Call<{ id: string }>): RuleDocument | undefined {
+  return rulesFor(call).find(({ id }) => id === call.params.id);
+}
+
+function knownRule(call: Call<{ id: string }>): RuleDocument {
+  const found = findRule(call);
+  if (found === undefined) throw new Refused(404, `${NO_SUCH_RULE} See GET /v1/rules.`);
+  return found;
+}
+
+async function saveRule({ caller }: Call, id: string, rule: Values): Promise<RuleDocument> {
+  await caller.change([ruleChange(id, rule)]);
+  return { id, rule };
+}

@@ -28,3 +28,21 @@ export type SettingsDocument = v.InferOutput<typeof settingsSchema>;
 
 /** A JSON Schema, with the names and defaults of all settings. */
 export const settingsFormSchema = v.record(v.string(), v.unknown());
+
+export const settingsBody = v.pipe(
+  v.record(v.string(), v.unknown()),
+  v.description(
+    "The settings to change, in the shape of `values`. null restores a default. " +
+      "`GET /v1/settings/schema` describes all settings.",
+  ),
+  v.examples([{ presence: { away_after: "15min" } }]),
+);
+
+export const ruleBody = v.pipe(
+  v.record(v.string(), v.unknown()),
+  v.description("A rule, as `advice` in `GET /v1/settings/schema` describes it."),
+  v.examples([{ kind: "co2", above: 1_200, say: "Please open a window." }]),
+);
+
+export const ruleSchema = v.object({ id: v.string(), rule: v.record(v.string(), v.unknown()) });
+export type RuleDocument = v.InferOutput<typeof ruleSchema>;

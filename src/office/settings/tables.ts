@@ -1,12 +1,10 @@
 import * as v from "valibot";
 import { record, text, uint } from "#base/bytes/tlv";
 import { oncePer } from "#base/once-per";
-import { administrators } from "#feature/writers";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { singleKey, textKey } from "#mesh/tables/keys";
 import { ownTable } from "#mesh/tables/own-table";
 import { type RegisterRow, register } from "#mesh/tables/register";
-import { visitorRights } from "./changes.ts";
 import { checkSetting, resolve } from "./resolve.ts";
 import { canBeSecret } from "./secrets.ts";
 import { FIRST_RULE_KEY, READY_RULES } from "./shared/ready-rules.ts";
@@ -24,7 +22,6 @@ export const settingsTable = register({
   name: "setting",
   key: textKey(() => true),
   schema: storedSetting,
-  writers: administrators,
   isPrivate: canBeSecret,
   lists: ["rooms", "nodes"],
   log: "with value",
@@ -54,14 +51,4 @@ const resolved = oncePer((rows: readonly Row[]) => {
 /** The stored settings, and those that apply. The same object until one changes. */
 export function currentSettings(replica: Replica) {
   return resolved(settingsTable.rows(replica));
-}
-
-/** The tables that visitors may write now. */
-export function visitorsMay(replica: Replica) {
-  return visitorRights((key) => settingsTable.get(replica, key)?.value);
-}
-
-/** Whether an entry with this key can change `visitorsMay`. Rules are many, and can't. */
-export function decidesOnVisitors(entryKey: string): boolean {
-  return settingsTable.isChangedBy(entryKey) && !entryKey.startsWith("setting/advice.");
 }

@@ -37,8 +37,8 @@ export function settingsDocument(
 /** Secrets are left out, because nobody can send them again. */
 function lostValues(replica: Replica): SettingsDocument["lost"] {
   const rows = settingsTable.rows(replica).filter(({ key }) => !canBeSecret(key));
-  const nameOf = ({ who, by }: RegisterWrite<unknown, unknown>) =>
-    `${who} (${nodeName(replica, by)})`;
+  const nameOf = ({ author, by }: RegisterWrite<unknown, unknown>) =>
+    `${author?.name ?? "?"} (${nodeName(replica, by)})`;
   return rows.flatMap((row) =>
     row.concurrent.flatMap((other) => {
       const { key, value: winning } = row;

@@ -1,4 +1,4 @@
-// Builds the changes of thermostats that people sign. The page, the commands and the demo share it.
+// Builds the changes of thermostats.
 
 import type { Change } from "#base/change";
 import type { WrittenHours } from "#base/time/week";
@@ -7,16 +7,6 @@ import type { ThermostatDocument } from "./schemas.ts";
 
 export function modeChange(room: string, mode: ThermostatMode): Change {
   return { key: `thermostat/${room}/mode`, value: mode };
-}
-
-/** Sets a mode, and perhaps a preset with it, as an answer offers them. */
-export function turnChanges(wish: {
-  room: string;
-  mode: ThermostatMode;
-  preset?: Preset;
-}): Change[] {
-  const { room, mode, preset } = wish;
-  return [modeChange(room, mode), ...(preset ? [presetChange(room, preset, null)] : [])];
 }
 
 /** Sets the usual temperature in °C. It replaces a person's target for `today` until midnight. */

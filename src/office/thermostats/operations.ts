@@ -1,14 +1,20 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
-import type { ChangeAsker } from "#feature/feature";
 import { list, roomParameter } from "#feature/fields";
 import { type Operation, operation, orRefuse, Refused } from "#feature/operation";
+import type { Requester } from "#feature/permission";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { checkVisitorTarget } from "../rooms/targets/targets.ts";
-import { modeChange, presetChange, shownUsualChanges, usualCoolingChange } from "./changes.ts";
+import {
+  hoursChange,
+  modeChange,
+  presetChange,
+  shownUsualChanges,
+  usualCoolingChange,
+} from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
 import type { Thermostats } from "./thermostats.ts";
 
@@ -31,17 +37,19 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     run: ({ params }, thermostats) => thermostatOf(params.room, thermostats),
   }),
   operation({
-    at: "PUT /v1/thermostats/{room}",
-    summary: "Set the mode, the usual temperature or a preset, as a visitor or with a link",
+    at: "PATCH /v1/thermostats/{room}",
+    summary: "Change the mode, the usual temperatures, the preset or the working hours",
     needs: "use",
     params,
     body: thermostatBody,
     returns: thermostatSchema,
     answers: { 200: "The thermostat.", 404: NONE, 422: "The room has no devices for this mode." },
     run: async ({ params, body, caller, context }, thermostats) => {
-      const { mode, usual, usual_cooling, preset } = body;
+      const { mode, usual, usual_cooling, preset, hours } = body;
       const now = thermostatOf(params.room, thermostats);
       const { room } = now;
+      orRefuse(thermostats.check(room, mode));
+
       const next = { ...now, mode: mode ?? now.mode };
       const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
       const changes: Change[] = [];
@@ -51,8 +59,9 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       if (usual_cooling !== undefined) changes.push(usualCoolingChange(room, usual_cooling));
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
-      // The map keeps the last change of each key, because two fields can write the same key.
-      await caller.change([...new Map(changes.map((one) => [one.key, one])).values()]);
+      if (hours !== undefined) changes.push(hoursChange(room, hours ?? undefined));
+
+      await caller.change(changes);
       return thermostatOf(room, thermostats);
     },
   }),
@@ -70,14 +79,15 @@ function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocumen
 export function checkThermostatChanges(
   changes: readonly Change[],
   thermostats: Thermostats,
-  { author, who }: ChangeAsker,
+  { kind, role }: Requester,
 ): void {
-  const isLimited = who !== undefined || author?.role === "link";
+  const isLimited = role !== "admin";
   for (const { key, value } of thermostatTable.writtenBy(changes)) {
     const hasOne = thermostats.policyOf(key.room) !== undefined;
     const mode = typeof value === "string" ? value : undefined;
     if (isLimited || (hasOne && changes.length === 1)) orRefuse(thermostats.check(key.room, mode));
-    if (who && typeof value === "number") orRefuse(checkVisitorTarget("temperature", value));
+    if (kind === "visitor" && typeof value === "number")
+      orRefuse(checkVisitorTarget("temperature", value));
   }
   for (const { key, value } of targetTable.writtenBy(changes)) {
     if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.choices.checkDate(key));

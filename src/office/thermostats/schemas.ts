@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
+import { writtenHours } from "#config/week-schema";
 import { described, list, optionalField, time, unit, word } from "#feature/fields";
 import { THERMOSTAT_OVERRIDES, THERMOSTAT_STATES } from "./shared/states.ts";
 
@@ -51,6 +52,10 @@ export const thermostatBody = v.pipe(
     preset: optionalField(
       v.picklist(CHOICES, "usual, saving or schedule"),
       "`usual` and `saving` last until midnight. `schedule` ends a person's target.",
+    ),
+    hours: optionalField(
+      v.nullable(writtenHours),
+      "The room's own working hours, or null for those of the office. Only for administrators.",
     ),
   }),
   v.examples([{ mode: "heat" }]),

@@ -1,10 +1,10 @@
-import type { Change } from "#base/change";
 import { Formats } from "#base/language/formats";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { endOfDay, hoursOf, type Week, type WrittenHours, workingPeriod } from "#base/time/week";
 import type { Preset, ThermostatMode } from "#config/shared/thermostat-modes";
+import type { Author } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { isAirConditioner, isValve } from "#firmware-bridge/outputs/catalogue";
@@ -28,7 +28,6 @@ import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
 import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
-import { presetChange } from "./changes.ts";
 import { isDoing, overrideIn, presentRow } from "./output-state.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
 import {
@@ -69,21 +68,21 @@ export class Thermostats {
     return equipment && view && this.documentOf(view, equipment);
   }
 
-  /** Sets the mode or the preset for a visitor such as "MQTT". On disk when this returns. */
+  /** Sets the mode or the preset for MQTT. On disk when this returns. */
   set(
     room: string,
     { mode, preset }: Pick<ThermostatWish, "mode" | "preset">,
-    who: string,
+    author: Author,
   ): Result<void, WriteRefusal> {
     const { context } = this;
     let result = this.check(room, mode);
     if (result.ok && preset) result = this.choices.checkDate({ room, kind: "temperature" });
     if (result.ok && mode)
-      result = thermostatTable.setAsVisitor(context, { room, field: "mode" }, mode, who);
+      result = thermostatTable.set(context, { room, field: "mode" }, mode, author);
     if (!result.ok || preset === undefined) return result;
     const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
     const value = { value: null, before, preset: preset === "schedule" ? undefined : preset };
-    return targetTable.setAsVisitor(context, { room, kind: "temperature" }, value, who);
+    return targetTable.set(context, { room, kind: "temperature" }, value, author);
   }
 
   /** Refuses a room without a thermostat, and a mode that its devices don't allow. */
@@ -134,14 +133,6 @@ export class Thermostats {
     const week = officeWeek(this.context.replica);
     const own = this.ownHours(room);
     return own === undefined ? week : { ...week, hours: hoursOf(own) };
-  }
-
-  /** A stored change as it counts now. Signing an ended target again would bring it back. */
-  inForce(change: Change): Change {
-    const { room = "", kind } = targetTable.keyOf(change.key) ?? {};
-    const isForOneDay = kind === "temperature" && this.policyOf(room) !== undefined;
-    const hasEnded = isForOneDay && this.choices.todayOf(room) === undefined;
-    return hasEnded ? presetChange(room, undefined, null) : change;
   }
 
   /** The time of the office, in Unix milliseconds. */

@@ -1,40 +1,23 @@
 // Updates: which version the office takes, whose turn it is, and how it went.
 //
-// An administrator signs a version, or each Pi finds a ripe release in its own source. Each Pi
+// An administrator chooses a version, or each Pi finds a ripe release in its own source. Each Pi
 // publishes the status of its updater, which runs as root, and computes its turn (`rollout.ts`).
 //
 // When a Pi dies before its turn, it is skipped and catches up later. When it dies in its trial,
 // the rollout stops until it is back and well, or until an administrator resumes without it.
 
-import { meets } from "#feature/caller";
 import type { Feature } from "#feature/feature";
-import { operation } from "#feature/operation";
+import { type RunningUpdates, updateOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
 import { Updates } from "./updates.ts";
-import { updateProblems, updatesDocument, withoutLogs } from "./views.ts";
-
-interface RunningUpdates {
-  readonly updates: Updates;
-  /** With the lines of the logs. */
-  document(): schemas.UpdatesDocument;
-}
+import { updateProblems, updatesDocument } from "./views.ts";
 
 export const updatesFeature: Feature<RunningUpdates> = {
   tag: "Pis",
   tables: [updateTable, cancelTable, skipTable],
   schemas,
-  operations: [
-    operation({
-      at: "GET /v1/updates",
-      summary: "The version that the office takes, and how far each Pi is",
-      returns: schemas.updatesSchema,
-      run: ({ caller }, running: RunningUpdates) => {
-        const document = running.document();
-        return meets(caller, "administrator") ? document : withoutLogs(document);
-      },
-    }),
-  ],
+  operations: updateOperations,
   problems: ({ updates }) => updateProblems(updates),
   create(context) {
     const updates = context.run(new Updates(context));

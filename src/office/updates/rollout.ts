@@ -46,16 +46,16 @@ export interface Rollout {
 }
 
 /**
- * The version that a Pi works towards: the signed one, or a newer ripe one of its own source. No
+ * The version that a Pi works towards: the chosen one, or a newer ripe one of its own source. No
  * other Pi has a say, because a Pi can install only what its own source has.
  */
 export function targetOf(
-  signed: UpdateTarget | undefined,
+  chosen: UpdateTarget | undefined,
   own: UpdaterReport | undefined,
   cancelled?: string,
 ): UpdateTarget | undefined {
   const ripe = own?.isRipe && own.newest !== cancelled ? own.newest : undefined;
-  if (ripe === undefined || (signed && compareVersions(signed.version, ripe) >= 0)) return signed;
+  if (ripe === undefined || (chosen && compareVersions(chosen.version, ripe) >= 0)) return chosen;
   return { version: ripe, round: AUTOMATIC };
 }
 

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { VERSION_PATTERN } from "#base/text/version";
 import { described, list, nodeId, time, wholeNumber, word } from "#feature/fields";
 
 const PI_UPDATE_STATES = [
@@ -31,7 +32,7 @@ export const piUpdateSchema = v.object({
   wave: described(v.nullable(wholeNumber), "From 1. null: it has no part in a rollout now."),
   stops: described(
     v.nullable(v.object({ version: v.string(), round: v.string() })),
-    "The rollout that it stops. To resume, sign this as `update-skip/ID`.",
+    "The rollout that it stops.",
   ),
   failure: described(
     v.nullable(v.object({ version: v.string(), reason: v.string(), log: list(v.string()) })),
@@ -41,7 +42,7 @@ export const piUpdateSchema = v.object({
   is_restarting: described(v.boolean(), "Whether a restart was ordered, and it is not back yet."),
   boot: described(
     v.nullable(v.string()),
-    'To restart it, sign `{"boot": ...}` as `restart/ID`. null: it has no updater.',
+    "Identifies the running service. null: the Pi has no updater, so it can't be restarted.",
   ),
 });
 export type PiUpdateDocument = v.InferOutput<typeof piUpdateSchema>;
@@ -49,8 +50,8 @@ export type PiUpdateDocument = v.InferOutput<typeof piUpdateSchema>;
 export const updatesSchema = v.object({
   state: described(
     word(["idle", "running", "stopped"]),
-    "idle: no Pi that is on waits for its turn. stopped: until an administrator resumes it. " +
-      'To cancel, sign `{"version": ...}` as `update-cancel`, and delete `update`.',
+    "idle: no Pi that is on waits for its turn. " +
+      "stopped: until an administrator resumes or cancels it.",
   ),
   version: described(v.nullable(v.string()), "The version that the office takes, or took last."),
   started_by: described(
@@ -69,3 +70,10 @@ export const updatesSchema = v.object({
   pis: described(list(piUpdateSchema), "Sorted by name."),
 });
 export type UpdatesDocument = v.InferOutput<typeof updatesSchema>;
+
+export const rolloutBody = v.pipe(
+  v.strictObject({
+    version: v.pipe(v.string(), v.regex(VERSION_PATTERN, "Enter a version such as 0.5.0.")),
+  }),
+  v.examples([{ version: "0.5.0" }]),
+);

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { VERSION_PATTERN } from "#base/text/version";
-import { administrators, EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { nodeKey, ONLY, singleKey } from "#mesh/tables/keys";
 import { register } from "#mesh/tables/register";
 
@@ -12,7 +12,6 @@ export const updateTable = register({
   name: "update",
   key: singleKey,
   schema: v.object({ version, round: v.pipe(round, v.minLength(1)) }),
-  writers: administrators,
   log: "with value",
   example: { key: ONLY, value: { version: "0.3.0", round: "a1" } },
 });
@@ -22,7 +21,6 @@ export const cancelTable = register({
   name: "update-cancel",
   key: singleKey,
   schema: v.object({ version }),
-  writers: administrators,
   log: "with value",
   example: { key: ONLY, value: { version: "0.3.0" } },
 });
@@ -32,7 +30,6 @@ export const skipTable = register({
   name: "update-skip",
   key: nodeKey,
   schema: v.object({ version, round }),
-  writers: administrators,
   log: "with value",
   example: { key: EXAMPLE_KEY, value: { version: "0.3.0", round: "a1" } },
 });

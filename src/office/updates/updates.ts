@@ -32,8 +32,8 @@ export class Updates implements Service {
   private readonly own: OwnUpdater;
   /** The Pis that the rollout waits for, and since when on this Pi's monotonic clock. */
   private awaited = new Map<NodeId, Millis>();
-  /** The signed version of the last order to restart that this process passed on. */
-  private obeyedRestart: number | undefined;
+  /** The id of the last order to restart that this process passed on. */
+  private obeyedRestart: string | undefined;
   private isStopped = false;
 
   constructor(readonly context: FeatureContext) {
@@ -154,9 +154,9 @@ export class Updates implements Service {
   private takeRestartOrder(): boolean {
     const { replica, self, boot } = this.context;
     const row = restartTable.row(replica, self);
-    if (row?.value.boot !== boot || row.signed?.version === this.obeyedRestart) return false;
+    if (row?.value.boot !== boot || row.id === this.obeyedRestart) return false;
 
-    this.obeyedRestart = row.signed?.version;
+    this.obeyedRestart = row.id;
     return true;
   }
 

@@ -23,12 +23,12 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
   const available = availableVersion(updates, pis, target);
   const automatic = updates.isAutomatic();
   const newest = updates.status?.newest;
-  const isSigned = target !== undefined && target.round !== AUTOMATIC;
+  const isChosen = target !== undefined && target.round !== AUTOMATIC;
   const isPlanned = automatic && available !== updates.cancelledVersion();
   return {
     state,
     version: target?.version ?? null,
-    started_by: isSigned ? (updateTable.row(replica, ONLY)?.who ?? null) : null,
+    started_by: isChosen ? (updateTable.row(replica, ONLY)?.author?.name ?? null) : null,
     available: available ?? null,
     automatic,
     automatic_from:

@@ -7,8 +7,8 @@ import { err, ok, type Result } from "#base/result";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { NetworkWatch } from "#mesh/discovery/interfaces";
 import { readIfThere } from "../keys/identity.ts";
-import { makeRootKey } from "../keys/root-key.ts";
-import { dropRootKey, keepRootKey } from "../keys/root-key-file.ts";
+import { newOfficeKey } from "../keys/office-key.ts";
+import { createSetupCode, setupCodeFile } from "../keys/setup-code-file.ts";
 import { firstCredential } from "../members/credential.ts";
 import { type Membership, readMembership, writeMembership } from "../members/membership-file.ts";
 import { otherPeers } from "./other-peers.ts";
@@ -44,7 +44,10 @@ export interface EnterPorts {
   readonly log: Log;
   /** Aborted when the user gives up. */
   readonly signal: AbortSignal;
-  /** Called if the office removed this Pi: starting again is pointless until somebody acts. */
+  /**
+   * Called if this Pi was removed or its data is too old: starting again is pointless until
+   * somebody acts.
+   */
   refused?(): void;
   /** Called with one line that says what the Pi is waiting for. */
   waiting?(text: string): void;
@@ -192,6 +195,8 @@ export async function askToJoin(
 
 /** Saves a membership, and deletes the join code from the card. Throws if it can't write. */
 export function saveMembership(dataDir: string, membership: Membership, log: Log): Membership {
+  // An interrupted attempt to make an office may have left a setup code.
+  setupCodeFile(dataDir).delete();
   writeMembership(dataDir, membership);
   rmSync(join(dataDir, JOIN_FILE), { force: true });
   log.write("info", "this Pi has joined an office");
@@ -200,12 +205,12 @@ export function saveMembership(dataDir: string, membership: Membership, log: Log
 
 /** Makes an office with this Pi as its first one. Throws if it can't write. */
 export function makeOffice({ config, identity }: Entering, log: Log): Membership {
-  const { root, text } = makeRootKey();
-  const credential = firstCredential(root, identity.id, namesOf(config));
-  const membership = { mesh: root.id, credential, contacts: [] };
-  // The recovery key is saved first, so that no office is without one.
-  dropRootKey(config.dataDir);
-  keepRootKey(config.dataDir, text);
+  const office = newOfficeKey();
+  const credential = firstCredential(office, identity.id, namesOf(config));
+  const membership = { mesh: office.id, credential, contacts: [] };
+
+  // The code is saved first, so that a power cut can't leave a new office without its setup link.
+  createSetupCode(config.dataDir);
   writeMembership(config.dataDir, membership);
   log.write("info", "this Pi has made a new office");
   return membership;

@@ -6,8 +6,8 @@ import type { NodeId } from "#base/id";
 import type { JoinResponder } from "#mesh/links/port";
 import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
 import { nodeIdField } from "#mesh/tables/own-table";
-import { JOIN_REFUSALS, type Members } from "../members/members.ts";
-import { permitRecord } from "../members/tables.ts";
+import { type Admissions, JOIN_REFUSALS } from "../members/admissions.ts";
+import { permitRecord } from "../members/credential.ts";
 
 /** It proves nothing. The new Pi checks the credential that it gets. */
 export const greetingRecord = record({ office: nodeIdField(1) });
@@ -19,7 +19,7 @@ export const answerRecord = record({
 });
 
 /** Answers the Pis that ask to join. */
-export function joinResponder(office: NodeId, admit: Members["admit"]): JoinResponder {
+export function joinResponder(office: NodeId, admit: Admissions["admit"]): JoinResponder {
   return {
     greeting: () => greetingRecord.encode({ office }),
     answer: (peer, request) => {

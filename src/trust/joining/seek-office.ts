@@ -13,11 +13,10 @@ import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import { REMOVED } from "#mesh/tables/table";
 import { type Identity, identityOfSeed } from "../keys/identity.ts";
 import { officeKey } from "../keys/office-key.ts";
-import { readCredential, signPermit } from "../members/credential.ts";
+import type { JOIN_REFUSALS } from "../members/admissions.ts";
+import { permitRecord, readCredential, signPermit } from "../members/credential.ts";
 import { decodeJoinCode, isCodeOf, type JoinCode, seedOf } from "../members/join-code.ts";
-import type { JOIN_REFUSALS } from "../members/members.ts";
 import type { Membership } from "../members/membership-file.ts";
-import { permitRecord } from "../members/tables.ts";
 import { answerRecord, greetingRecord } from "./join-messages.ts";
 
 /** The pause before an address is tried again. It doubles each time. */

@@ -20,9 +20,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { SEED_BYTES } from "#base/change";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
 import { err, ok, type Result } from "#base/result";
+import { SEED_BYTES } from "#base/signer";
 
 /** An Ed25519 key pair. Its public key is the node's identity. */
 export interface Identity {

@@ -1,7 +1,15 @@
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import type { NodeId } from "#base/id";
+import { SEED_BYTES } from "#base/signer";
 import type { OfficeKey } from "../members/credential.ts";
-import { createVerifier } from "./identity.ts";
+import { createVerifier, type Identity, identityOfSeed } from "./identity.ts";
+
+/**
+ * The key pair of a new office. Its public half is the office's id. Never store the private half.
+ */
+export function newOfficeKey(): Identity {
+  return identityOfSeed(randomBytes(SEED_BYTES));
+}
 
 /** Checks the signatures of an office with Node's OpenSSL. */
 export function officeKey(office: NodeId): OfficeKey {

@@ -1,26 +1,22 @@
-// A credential proves that a Pi belongs to an office. It needs nothing but the office's key, so a
-// Pi that was off for months can check it too. It has three parts:
+// A credential proves that a Pi belongs to an office. It is a chain of admissions: the office's key
+// admitted the first Pi, and each Pi admitted the next one. Checking it needs only the office's
+// public key, so a Pi that was off for months accepts members that it has never heard of.
 //
-// - a chain of admissions: the recovery key admitted the first Pi, and each Pi the next one;
-// - a permit: the key of a join code signed this Pi's key;
-// - a proof that an administrator made that code.
+// A permit is the request for a credential. In it, the key of a join code signs the new Pi's key.
 
 import { utf8 } from "#base/bytes/bytes";
-import { bytes, many, nested, record, uint } from "#base/bytes/tlv";
-import { bytesToSign, type SignedChange, type Signer, valueHash } from "#base/change";
+import { bytes, many, nested, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
-import { administratorsTable, ownerTable } from "#feature/writers";
+import type { Signer } from "#base/signer";
 import { SIGNATURE_BYTES } from "#mesh/protocol/replica/entry";
-import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
-import type { Replica, ReplicaPorts } from "#mesh/protocol/replica/replica";
-import { ONLY } from "#mesh/tables/keys";
 import { nodeIdField } from "#mesh/tables/own-table";
-import type { Register } from "#mesh/tables/register";
-import { decodeWrite, encodeSigned } from "#mesh/tables/register-write";
-import { joinCodeTable, NAMES_MAX, type Permit, permitRecord } from "./tables.ts";
 
 /** A Pi asks any member, so the chains of 200 Pis have about 6 admissions, and seldom 14. */
 const CHAIN_MAX = 32;
+const NAMES_MAX = 8;
+
+/** The name and the rooms that a Pi asks for. It chooses them itself, so nobody signs them. */
+const namesField = many(text(2, 64), NAMES_MAX);
 
 const admissionRecord = record({
   node: nodeIdField(1),
@@ -31,25 +27,26 @@ const admissionRecord = record({
 
 const credentialRecord = record({
   chain: many(nested(1, admissionRecord), CHAIN_MAX),
-  permit: nested(2, permitRecord),
-  /** The rows of the code, the owner and the administrators, as far as the code needs them. */
-  proof: many(bytes(3, CREDENTIAL_BYTES_MAX), 3),
+  names: namesField,
 });
 
-/** An office's key, and the cryptography to check signatures for it. */
-export interface OfficeKey extends NonNullable<ReplicaPorts["signatures"]> {
-  readonly hash: ReplicaPorts["hash"];
+export const permitRecord = record({
+  /** The public key of the join code. */
+  code: nodeIdField(1),
+  names: namesField,
+  signature: bytes(3, SIGNATURE_BYTES, SIGNATURE_BYTES),
+});
+export type Permit = Parameters<typeof permitRecord.encode>[0];
+
+/** An office's public key, and the cryptography to check signatures for it. */
+export interface OfficeKey {
+  readonly office: NodeId;
+  verify(signer: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean;
+  /** SHA-256. */
+  hash(bytes: Uint8Array): Uint8Array;
 }
 
-/** The person who made a join code, with the versions of the rows that allowed it. */
-export interface CodeMaker {
-  readonly key: NodeId;
-  /** 0 if the row was not needed. */
-  readonly ownerVersion: number;
-  readonly listVersion: number;
-}
-
-/** A credential whose signatures are right. Removals and revocations are not checked yet. */
+/** A credential with valid signatures. Removals have not been checked yet. */
 export interface Credential {
   readonly holder: NodeId;
   /** The Pis of the chain: the office's first one at the start, the holder at the end. */
@@ -58,11 +55,6 @@ export interface Credential {
   readonly rank: number;
   /** The name and the rooms with which the holder joined. */
   readonly names: readonly string[];
-  /** The key of the join code. For the first Pi it is the office's own. */
-  readonly code: NodeId;
-  /** How many Pis the code is for. The office's own key has no limit. */
-  readonly uses: number;
-  readonly maker: CodeMaker;
 }
 
 /** Signs a Pi's permit with the key of a join code. */
@@ -70,120 +62,71 @@ export function signPermit(
   office: NodeId,
   code: Signer,
   node: NodeId,
-  wanted: readonly string[],
+  names: readonly string[],
 ): Permit {
-  const names = [...new Set(wanted)].slice(0, NAMES_MAX);
-  return { code: code.id, names, signature: code.sign(signed("permit", office, node, names)) };
+  const signature = code.sign(signed("permit", office, node));
+  return { code: code.id, names: distinct(names), signature };
 }
 
 export function isPermitFor(node: NodeId, permit: Permit, { office, verify }: OfficeKey): boolean {
-  return verify(permit.code, signed("permit", office, node, permit.names), permit.signature);
+  return verify(permit.code, signed("permit", office, node), permit.signature);
 }
 
-/** The credential of a Pi that the recovery key admits itself. */
+/** The credential of a Pi that is admitted directly with the office's private key. */
 export function firstCredential(
-  recoveryKey: Signer,
+  office: Signer,
   node: NodeId,
   names: readonly string[] = [],
   rank = 0,
 ): Uint8Array {
-  const { id: office } = recoveryKey;
-  const signature = recoveryKey.sign(signed("admission", office, node, rank));
-  const permit = signPermit(office, recoveryKey, node, names);
-  return credentialRecord.encode({ chain: [{ node, rank, signature }], permit, proof: [] });
+  const signature = office.sign(signed("admission", office.id, node, rank));
+  return credentialRecord.encode({ chain: [{ node, rank, signature }], names: distinct(names) });
 }
 
 export interface Admitter {
   readonly office: NodeId;
   readonly signer: Signer;
   readonly credential: Uint8Array;
-  readonly replica: Replica;
 }
 
-/** The credential that a member gives to a new Pi. Undefined if it would be too long. */
+/** The credential that a member gives to a new Pi. Undefined if the chain would be too long. */
 export function issueCredential(
-  { office, signer, credential, replica }: Admitter,
+  { office, signer, credential }: Admitter,
   node: NodeId,
-  permit: Permit,
+  names: readonly string[],
   rank: number,
 ): Uint8Array | undefined {
   const own = credentialRecord.decode(credential);
   if (!own.ok || own.value.chain.length >= CHAIN_MAX) return undefined;
+
   const signature = signer.sign(signed("admission", office, node, rank));
   const chain = [...own.value.chain, { node, rank, signature }];
-  const code = joinCodeTable.row(replica, permit.code);
-  const owner = ownerTable.row(replica, ONLY);
-  const rows = [code, owner, administratorsTable.row(replica, ONLY)];
-  const maker = code?.signed?.signer;
-  const needed = maker === office ? 1 : maker === owner?.value.key ? 2 : 3;
-  const proof = rows
-    .slice(0, needed)
-    .flatMap((row) => (row?.signed && encodeSigned(row.signed)) ?? []);
-  const issued = credentialRecord.encode({ chain, permit, proof });
-  return issued.length <= CREDENTIAL_BYTES_MAX ? issued : undefined;
+  return credentialRecord.encode({ chain, names: distinct(names) });
 }
 
 /** Checks all signatures of a credential. Undefined if it is invalid or of another office. */
 export function readCredential(encoded: Uint8Array, key: OfficeKey): Credential | undefined {
   const decoded = credentialRecord.decode(encoded);
   if (!decoded.ok) return undefined;
-  const { chain, permit, proof } = decoded.value;
+
+  const { chain, names } = decoded.value;
   const holder = chain.at(-1)?.node;
-  // The chain comes first, so that a stranger's credential costs only one signature.
+  // The check begins at the office's key, so a stranger's credential costs only one signature.
   const isChained = chain.every(({ node, rank, signature }, at) => {
     const admitter = chain[at - 1]?.node ?? key.office;
     return key.verify(admitter, signed("admission", key.office, node, rank), signature);
   });
-  if (holder === undefined || !isChained || !isPermitFor(holder, permit, key)) return undefined;
-  const proved = provedCode(permit.code, proof, key);
-  return (
-    proved && {
-      holder,
-      chain: chain.map(({ node }) => node),
-      rank: Math.max(...chain.map(({ rank }) => rank)),
-      names: permit.names,
-      code: permit.code,
-      ...proved,
-    }
-  );
+  if (holder === undefined || !isChained) return undefined;
+
+  const rank = Math.max(...chain.map((admission) => admission.rank));
+  return { holder, chain: chain.map(({ node }) => node), rank, names };
 }
 
-/** Follows a proof from the code up to the recovery key. Undefined if it does not lead there. */
-function provedCode(code: NodeId, proof: readonly Uint8Array[], key: OfficeKey) {
-  const { office } = key;
-  if (code === office) {
-    const maker = { key: office, ownerVersion: 0, listVersion: 0 };
-    return { maker, uses: Number.POSITIVE_INFINITY };
-  }
-  const made = provedRow(joinCodeTable, code, proof[0], key);
-  const owner = provedRow(ownerTable, ONLY, proof[1], key);
-  const list = provedRow(administratorsTable, ONLY, proof[2], key);
-  const owners = owner === undefined ? [office] : [office, owner.value.key];
-  const administrators = [...owners, ...(list?.value ?? []).map((one) => one.key)];
-  if (owner !== undefined && owner.signer !== office) return undefined;
-  if (list !== undefined && !owners.includes(list.signer)) return undefined;
-  if (made === undefined || !administrators.includes(made.signer)) return undefined;
-  const versions = { ownerVersion: owner?.version ?? 0, listVersion: list?.version ?? 0 };
-  return { maker: { key: made.signer, ...versions }, uses: made.value.uses };
-}
-
-/** A row with a right signature. Whether its signer may write it is not checked. */
-function provedRow<K, V>(
-  table: Register<K, V>,
-  rowKey: K,
-  stored: Uint8Array | undefined,
-  { office, verify, hash }: OfficeKey,
-): (SignedChange & { readonly value: V }) | undefined {
-  const key = table.entryKey(rowKey);
-  const change = decodeWrite({ origin: office, key, value: stored })?.signed;
-  const parsed = table.parse(key, change?.json);
-  if (change === undefined || !parsed.ok || parsed.value.value === undefined) return undefined;
-  const body = bytesToSign(office, change, valueHash(change, hash));
-  const isSigned = verify(change.signer, body, change.signature);
-  return isSigned ? { ...change, value: parsed.value.value } : undefined;
+function distinct(names: readonly string[]): string[] {
+  return [...new Set(names)].slice(0, NAMES_MAX);
 }
 
 /** The signed bytes begin with their purpose, so that no signature can be used for another one. */
 function signed(purpose: "admission" | "permit", ...facts: readonly unknown[]): Uint8Array {
-  return utf8(JSON.stringify([`watercooler ${purpose} 1`, ...facts]));
+  return utf8(JSON.stringify([`watercooler ${purpose} 2`, ...facts]));
 }

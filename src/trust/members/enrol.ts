@@ -3,13 +3,13 @@ import { firstCredential } from "./credential.ts";
 import { readMembership, writeMembership } from "./membership-file.ts";
 
 /**
- * Makes a data folder a member of an office, signed directly with the recovery key. For Pis that
- * start together on one machine. A folder that is already a member stays as it is. Returns the Pi's
- * key. Throws if it can't write.
+ * Makes a data folder a member of an office, signed directly with the office's private key. This is
+ * for Pis that start together on one machine. A folder that is already a member stays as it is.
+ * Returns the Pi's key. Throws if it can't write.
  */
 export function enrol(
   dataDir: string,
-  root: Identity,
+  office: Identity,
   names: readonly string[] = [],
   rank = 0,
 ): Identity {
@@ -18,7 +18,7 @@ export function enrol(
   if (!identity.ok) throw new Error(identity.error);
   if (!kept.ok) throw new Error(kept.error);
   if (kept.value !== undefined) return identity.value;
-  const credential = firstCredential(root, identity.value.id, names, rank);
-  writeMembership(dataDir, { mesh: root.id, credential, contacts: [] });
+  const credential = firstCredential(office, identity.value.id, names, rank);
+  writeMembership(dataDir, { mesh: office.id, credential, contacts: [] });
   return identity.value;
 }

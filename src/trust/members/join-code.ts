@@ -5,7 +5,7 @@ import { err, ok, type Result } from "#base/result";
 
 /** 128 bits: too many to guess. */
 export const SECRET_BYTES = 16;
-/** Long enough that nobody can find another recovery key with the same beginning. */
+/** Long enough that nobody can find another office key with the same beginning. */
 const TAG_BYTES = 8;
 const CHECK_BYTES = 1;
 /** Fills a code up to the 32 bytes of a private key. */

@@ -1,254 +1,131 @@
-import { base64urlnopad } from "@scure/base";
+import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
-import { oncePer } from "#base/once-per";
-import { type Fault, fault } from "#base/problems/fault";
-import { err, ok, type Result } from "#base/result";
-import type { Service } from "#base/service";
-import { type Millis, SECOND_MS } from "#base/time/time";
-import { instant } from "#feature/fields";
-import { Refused } from "#feature/operation";
-import { administratorsTable } from "#feature/writers";
-import type { NodeContext } from "#mesh/node-context";
+import type { FeatureContext } from "#feature/feature";
+import { EXAMPLE_KEY, optionalField, textParameter } from "#feature/fields";
+import { listOperations } from "#feature/list-operations";
+import { type Operation, operation, Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { ONLY } from "#mesh/tables/keys";
-import type { OwnRow } from "#mesh/tables/own-table";
+import { deviceChange, successorChange } from "#office/devices/changes";
 import { officeDevices } from "#office/devices/devices";
-import { historyEntries } from "#office/history/exchange/publisher";
+import { lastHistoryChange } from "#office/history/exchange/publisher";
 import { nodeName, nodeRoom } from "#office/nodes/nodes";
-import { wallMsForEnds } from "#office/nodes/office-clock";
-import { nodeTable } from "#office/nodes/tables";
-import type { OpenedTrust } from "../open-trust.ts";
-import { isPermitFor, issueCredential } from "./credential.ts";
-import { isLeftOut } from "./membership.ts";
-import {
-  type JoinCodeDocument,
-  type MemberDocument,
-  type SignedEntryDocument,
-  USES_MAX,
-} from "./schemas.ts";
-import {
-  admittedTable,
-  endingsBySubject,
-  joinCodeTable,
-  type Permit,
-  removedPis,
-  removedPiTable,
-  revokedCodes,
-  revokedCodeTable,
-} from "./tables.ts";
+import { nodeTable, piTable } from "#office/nodes/tables";
+import { type MemberDocument, memberSchema } from "./schemas.ts";
+import { admittedTable, idSuffix, removedPiTable, STAYING_MAX } from "./tables.ts";
 
-export const JOIN_REFUSALS = ["unknown", "expired", "used-up", "revoked", "removed"] as const;
-/** "busy": this member can't admit a Pi now, but another one may. */
-export type JoinRefusal = (typeof JOIN_REFUSALS)[number] | "busy";
+type Member = MemberDocument & { readonly id: NodeId };
 
-const REVIEW_MS = SECOND_MS;
-/**
- * How long the signatures of a former administrator go on counting for what they have decided here.
- * The owner signs them again, but her changes can arrive in any order.
- */
-export const DOUBT_MS = 30 * SECOND_MS;
+export const memberOperations: readonly Operation[] = [
+  ...listOperations({
+    path: "/v1/members",
+    summary: "List the Pis of the office, including those that have joined but never started",
+    schema: memberSchema,
+    item: { summary: "Get one Pi of the office", field: "id", example: EXAMPLE_KEY },
+    read: ({ context }) => membersOf(context),
+  }),
+  operation({
+    at: "DELETE /v1/members/{id}",
+    summary: "Remove a Pi for good, or replace it with another one",
+    needs: "admin",
+    params: v.object({ id: textParameter(EXAMPLE_KEY) }),
+    query: v.strictObject({
+      successor: optionalField(
+        textParameter(EXAMPLE_KEY),
+        "The id of the Pi that takes over its name, its room and its devices.",
+      ),
+    }),
+    answers: {
+      204: "The Pi was removed. Its settings and the Pis that it has admitted so far are kept.",
+      404: "The office has no Pi with this id, or with the id of the successor.",
+      409: "This is the last connected Pi.",
+      422: "The successor is the same Pi.",
+    },
+    run: ({ params, query, caller, context }) => {
+      const { self, mesh, replica } = context;
+      const old = knownMember(context, params.id);
+      const successor = query.successor && knownMember(context, query.successor).id;
+      if (successor === old.id) {
+        throw new Refused(422, "A Pi can't replace itself. Choose another Pi as its successor.");
+      }
 
-/** Admits the Pis that prove a join code, and drops those that are no members any more. */
-export class Members implements Service {
-  private isReviewDue = true;
-  /** The number of removals and revocations at the last review. */
-  private reviewedRemovals = 0;
-  /** Since when a member or a removal is doubtful, monotonic. */
-  private doubtfulMs = new Map<NodeId, Millis>();
+      // The copies travel ahead of the removal. Otherwise every Pi would make its own.
+      if (old.id === self) checkOthersRemain(context);
+      else mesh.keep(replica.survivorsOf(old.id));
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly trust: OpenedTrust,
-  ) {}
+      // The removal comes last, so that the request can be repeated after a crash.
+      return caller.change([
+        lastHistoryChange(replica, old.id),
+        ...(successor ? handOver(replica, old, successor) : []),
+        removalOf(context, old),
+      ]);
+    },
+  }),
+];
 
-  start(): void {
-    const { mesh, replica } = this.context;
-    replica.onKeyChange([joinCodeTable, revokedCodeTable, removedPiTable], () => {
-      this.isReviewDue = true;
-    });
-    mesh.every(REVIEW_MS, () => this.review());
+function membersOf(context: FeatureContext): Member[] {
+  const { replica, mesh, joinedAs } = context;
+  // A peer that only listens has no entries.
+  const admitters = new Map<NodeId, NodeId | undefined>(mesh.peers.map((id) => [id, undefined]));
+
+  for (const { key } of admittedTable.rows(replica)) {
+    const { node, admitter } = key;
+    const isKnown = replica.state(admitter) !== undefined || replica.isRetired(admitter);
+    if (isKnown && replica.isAdmissionValid(admitter, node)) admitters.set(node, admitter);
   }
-
-  /** Gives a credential to a Pi that has proved its key. It is on the disk as a use of the code. */
-  admit(node: NodeId, permit: Permit): Result<Uint8Array, JoinRefusal> {
-    const { replica, self, log } = this.context;
-    const { mesh, signer, identity } = this.trust;
-    if (replica.isRetired(node)) return err("removed");
-    const code = joinCodeTable.get(replica, permit.code);
-    if (code === undefined || !isPermitFor(node, permit, mesh.key)) return err("unknown");
-    const users = this.codesOfPis();
-    // A Pi asks again if the answer got lost.
-    users.delete(node);
-    const { state } = this.stateOf(permit.code, code, users);
-    if (state !== "open") return err(state);
-    // The removal of this Pi has to list the Pis that it admitted.
-    if (admittedTable.rowsIn(replica.state(self)).length >= USES_MAX) return err("busy");
-    const admitter = { office: mesh.id, signer, credential: identity.credential, replica };
-    const rank = 1 + new Set([...users.keys(), ...replica.retiredNodes()]).size;
-    const credential = issueCredential(admitter, node, permit, rank);
-    if (credential === undefined || !mesh.admits(node, credential)) return err("busy");
-    if (!admittedTable.set(this.context, node, permit).ok) return err("busy");
-    log.write("info", "admitted a Pi", { name: permit.names[0] ?? "" });
-    return ok(credential);
+  for (const { origin } of replica.origins()) {
+    admitters.set(origin, joinedAs(origin)?.chain?.at(-2));
   }
+  for (const node of replica.retiredNodes()) admitters.delete(node);
 
-  /** All join codes, the one that ends last first. */
-  codes(): readonly JoinCodeDocument[] {
-    const users = this.codesOfPis();
-    return joinCodeTable
-      .rows(this.context.replica)
-      .toSorted((left, right) => right.value.endsMs - left.value.endsMs)
-      .map(({ key, value, who = "" }) => ({
-        key,
-        uses: value.uses,
-        ends: instant(value.endsMs),
-        by: who,
-        ...this.stateOf(key, value, users),
-      }));
-  }
-
-  /** All Pis, with what a client needs to remove or replace one. */
-  documents(): readonly MemberDocument[] {
-    const { replica, mesh } = this.context;
-    const { mesh: office } = this.trust;
-    const unsigned = mesh.tables.registers.flatMap((table) =>
-      table
-        .rows(replica)
-        .flatMap(({ key, by, signed }) => (signed ? [] : { by, key: table.entryKey(key) })),
-    );
-    const unadopted = [...officeDevices(replica).values()].filter(({ isAdopted }) => !isAdopted);
-    const overused = this.codes().flatMap(({ key, used, uses }) => (used > uses ? key : []));
-    return [...this.codesOfPis()].map(([id, code]) => {
-      const isSeen = nodeTable.get(replica, id, ONLY) !== undefined;
-      return {
-        id,
-        name: isSeen ? nodeName(replica, id) : null,
-        room: isSeen ? nodeRoom(replica, id) : null,
-        code: code === undefined || code === office.id ? null : code,
-        is_code_overused: code !== undefined && overused.includes(code),
-        chain: office.credentialOf(id)?.chain.slice(0, -1) ?? [],
-        vouched_for: unsigned.flatMap(({ by, key }) => (by === id ? key : [])),
-        unadopted: Object.fromEntries(
-          unadopted.filter(({ pi }) => pi === id).map((one) => [one.id, one.settings]),
-        ),
-      };
-    });
-  }
-
-  /** The entries in which a Pi has published the hashes of its past readings. */
-  history(node: NodeId): readonly SignedEntryDocument[] {
-    return historyEntries(this.context.replica, node).map(({ body, signature }) => ({
-      body: base64urlnopad.encode(body),
-      signature: base64urlnopad.encode(signature),
-    }));
-  }
-
-  /**
-   * Throws `Refused` if changes would end this Pi's membership without removing it by name, or
-   * would leave no connected Pi to pass them on. So they never end the last Pi.
-   */
-  checkRemovals(changes: readonly Change[]): void {
-    const { self, mesh, replica } = this.context;
-    const removed = endingsBySubject(removedPiTable.writtenBy(changes));
-    const revoked = endingsBySubject(revokedCodeTable.writtenBy(changes));
-    const ends = (node: NodeId) => {
-      const credential = this.trust.mesh.credentialOf(node);
-      return removed.has(node) || (credential && isLeftOut(credential, removed, revoked));
+  return [...admitters].map(([id, admitter]) => {
+    const hasStarted = nodeTable.get(replica, id, ONLY) !== undefined;
+    return {
+      id,
+      name: hasStarted ? nodeName(replica, id) : null,
+      room: hasStarted ? nodeRoom(replica, id) : null,
+      admitted_by: admitter ?? null,
     };
-    if (!ends(self)) return;
+  });
+}
 
-    if (!removed.has(self)) {
-      const fix = "name it among the Pis that stay, or use another Pi";
-      throw new Refused(409, `this Pi would lose its access too: ${fix}`);
-    }
-    // A peer without entries only listens, and can't keep the office going.
-    if (mesh.peers.some((peer) => replica.state(peer) !== undefined && !ends(peer))) return;
-    throw new Refused(409, "the last connected Pi can't be removed: use another Pi, or add one");
-  }
+function knownMember(context: FeatureContext, id: string): Member {
+  const found = membersOf(context).find((member) => member.id === id);
+  if (found !== undefined) return found;
+  throw new Refused(404, "The office has no Pi with this id. See GET /v1/members.");
+}
 
-  /** All Pis with the keys of their join codes, also those that were admitted and never seen. */
-  private codesOfPis(): Map<NodeId, NodeId | undefined> {
-    const { replica, mesh } = this.context;
-    // A peer that only listens is in no entry.
-    const codes = new Map<NodeId, NodeId | undefined>(mesh.peers.map((id) => [id, undefined]));
-    for (const { entry } of replica.live(`${admittedTable.name}/`)) {
-      const row = admittedTable.read(entry);
-      if (row === undefined || !this.isGenuine(row)) continue;
-      if (!revokedCodes(replica).has(row.value.code)) codes.set(row.key, row.value.code);
-    }
-    for (const [node, ticket] of replica.capacity.dropped) codes.set(node, ticket?.code);
-    for (const { origin } of replica.origins()) {
-      codes.set(origin, this.trust.mesh.credentialOf(origin)?.code);
-    }
-    for (const node of replica.retiredNodes()) codes.delete(node);
-    return codes;
-  }
-
-  faults(): readonly Fault[] {
-    const { mesh, replica, self } = this.context;
-    const own = this.trust.mesh.credentialOf(self);
-    // The only Pi of an office is refused by the Pis of other offices.
-    const knowsOthers = own?.chain.length !== 1 || [...replica.origins()].length > 1;
-    const isStranger = own !== undefined && this.trust.mesh.standingOf(self, own) === "stranger";
-    const overused = this.codes().filter(
-      ({ used, uses, state }) => used > uses && state !== "revoked",
-    );
-    const isRefused = (mesh.isRefused && knowsOthers) || isStranger;
-    return [
-      ...(isRefused ? [fault("pi-refused")] : []),
-      ...overused.slice(0, 1).map(({ used, uses }) => fault("join-code-overused", { used, uses })),
-    ];
-  }
-
-  private stateOf(
-    key: NodeId,
-    { uses, endsMs }: { readonly uses: number; readonly endsMs: Millis },
-    users: ReadonlyMap<NodeId, NodeId | undefined>,
-  ): Pick<JoinCodeDocument, "used" | "state"> {
-    const used = [...users.values()].filter((code) => code === key).length;
-    if (revokedCodes(this.context.replica).has(key)) return { used, state: "revoked" };
-    if (used >= uses) return { used, state: "used-up" };
-    return { used, state: wallMsForEnds(this.context) >= endsMs ? "expired" : "open" };
-  }
-
-  /** Without this check, a hacked Pi could use up every code. */
-  private readonly isGenuine = oncePer(({ key, value }: OwnRow<NodeId, Permit>) =>
-    isPermitFor(key, value, this.trust.mesh.key),
+/** Throws `Refused` unless a connected Pi can pass on this Pi's own removal. */
+function checkOthersRemain({ mesh, replica }: FeatureContext): void {
+  if (mesh.peers.some((peer) => replica.state(peer) !== undefined)) return;
+  throw new Refused(
+    409,
+    "This is the last connected Pi, so it can't be removed. Add or reconnect another Pi first.",
   );
+}
 
-  /** Drops strangers now. Undoes what only a former administrator has signed after `DOUBT_MS`. */
-  private review(): void {
-    if (!this.isReviewDue && this.doubtfulMs.size === 0) return;
-    this.isReviewDue = false;
-    const { replica, mesh, clock, self } = this.context;
-    const { mesh: office } = this.trust;
-    const nowMs = clock.monotonicMs();
-    const before = this.doubtfulMs;
-    this.doubtfulMs = new Map();
-    const hasLapsed = (node: NodeId) => {
-      const sinceMs = before.get(node) ?? nowMs;
-      if (nowMs - sinceMs < DOUBT_MS) this.doubtfulMs.set(node, sinceMs);
-      return nowMs - sinceMs >= DOUBT_MS;
-    };
-    // Without a valid list, a new owner has not yet signed what the former one had signed.
-    if (administratorsTable.row(replica, ONLY) !== undefined) {
-      for (const node of replica.retiredNodes()) {
-        if (!removedPis(replica).has(node) && hasLapsed(node)) replica.reinstate(node);
-      }
-      for (const { origin } of [...replica.origins()]) {
-        const isDoubtful = office.standingOf(origin, office.credentialOf(origin)) === "doubtful";
-        if (isDoubtful && origin !== self && hasLapsed(origin)) replica.forget(origin);
-      }
-    }
-    mesh.expelStrangers((node, credential) => office.admits(node, credential));
-    this.reopenAfterRemoval();
-  }
+function removalOf({ self, replica, joinedAs }: FeatureContext, { id, name }: Member): Change {
+  // The chains also name removed Pis, through which present members have joined.
+  const inChains = [...replica.origins()].flatMap(({ origin }) => {
+    const chain = joinedAs(origin)?.chain ?? [];
+    return chain.filter((_, at) => chain[at - 1] === id);
+  });
+  const recorded = admittedTable.rows(replica).filter(({ key }) => key.admitter === id);
+  const admitted = new Set([...inChains, ...recorded.map(({ key }) => key.node)]);
 
-  /** Only an administrator's signature makes a full Pi fetch the dropped members again. */
-  private reopenAfterRemoval(): void {
-    const { replica } = this.context;
-    const removals = removedPiTable.rows(replica).length + revokedCodeTable.rows(replica).length;
-    if (removals !== this.reviewedRemovals) replica.capacity.reopen();
-    this.reviewedRemovals = removals;
-  }
+  const staying = [...admitted].slice(0, STAYING_MAX).map(idSuffix);
+  return removedPiTable.change({ node: id, remover: self }, { name: name ?? undefined, staying });
+}
+
+function handOver(replica: Replica, { id, name, room }: Member, successor: NodeId): Change[] {
+  // Sensors that nobody has adopted would go with the Pi, and start a new history on its successor.
+  const unadopted = [...officeDevices(replica).values()].filter(
+    ({ pi, isAdopted }) => pi === id && !isAdopted,
+  );
+  return [
+    ...(name === null ? [] : [piTable.change(successor, { name, room: room ?? undefined })]),
+    ...unadopted.map((device) => deviceChange(device.id, device.settings)),
+    successorChange(id, successor),
+  ];
 }

@@ -1,12 +1,16 @@
 import { join } from "node:path";
 import * as v from "valibot";
 import { type NodeId, parseNodeId } from "#base/id";
+import { textOrEmpty } from "#base/optional-file";
 import { err, ok, type Result } from "#base/result";
 import { parseJson } from "#base/text/json";
 import { readIfThere, writeSecret } from "../keys/identity.ts";
 
 const FILE = "membership.json";
+/** The format of the whole data folder. Version 0.4.0 had none, which `deploy/` also checks. */
+const FORMAT = 2;
 const schema = v.object({
+  format: v.literal(FORMAT),
   mesh: v.string(),
   credential: v.string(),
   contacts: v.optional(v.array(v.string()), []),
@@ -24,8 +28,24 @@ export function membershipPath(dataDir: string): string {
   return join(dataDir, FILE);
 }
 
+/** Refuses a data folder of version 0.4.0 or earlier. Call it before changing anything there. */
+export function checkDataFormat(dataDir: string): Result<void> {
+  const stored = Object(parseJson(textOrEmpty(membershipPath(dataDir))));
+  if (stored.credential === undefined || stored.format !== undefined) return ok(undefined);
+  return err(
+    `The data in ${dataDir} is from Watercooler 0.4.0 or earlier, which this version can't read. ` +
+      "Nothing was changed. To keep your settings, run " +
+      '"watercooler settings export > office.yaml" with version 0.4.0. ' +
+      "Then move the folder away, set up the office with this version, " +
+      'and run "watercooler settings import office.yaml".',
+  );
+}
+
 /** Reads the membership in a data folder. Undefined if there is none yet. */
 export function readMembership(dataDir: string): Result<Membership | undefined> {
+  const format = checkDataFormat(dataDir);
+  if (!format.ok) return format;
+
   const path = membershipPath(dataDir);
   try {
     const text = readIfThere(path);
@@ -47,6 +67,6 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
 export function writeMembership(dataDir: string, membership: Membership): void {
   const { mesh, contacts } = membership;
   const credential = Buffer.from(membership.credential).toString("base64");
-  const text = JSON.stringify({ mesh, credential, contacts }, undefined, 2);
+  const text = JSON.stringify({ format: FORMAT, mesh, credential, contacts }, undefined, 2);
   writeSecret(membershipPath(dataDir), `${text}\n`);
 }

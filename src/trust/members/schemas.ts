@@ -1,41 +1,57 @@
 import * as v from "valibot";
-import { list, nodeId, time, wholeNumber, word } from "#feature/fields";
-import { allDeviceSettingsSchema } from "#office/devices/schemas";
+import {
+  described,
+  nodeId,
+  optionalField,
+  time,
+  timeOfRequest,
+  wholeNumber,
+  word,
+} from "#feature/fields";
+import { creationFields } from "#office/access/schemas";
 
+/** The most Pis that one join code can be for. It is the size of the largest supported office. */
 export const USES_MAX = 200;
 
-const described = <S extends v.GenericSchema>(schema: S, says: string) =>
-  v.pipe(schema, v.description(says));
-
-/** A Pi of the office, with everything that removing or replacing it needs. */
 export const memberSchema = v.object({
   id: nodeId,
-  name: described(v.nullable(v.string()), "null: it was admitted, but never seen."),
+  name: described(v.nullable(v.string()), "This is null if the Pi has joined but never started."),
   room: v.nullable(v.string()),
-  code: described(v.nullable(nodeId), "The key of the join code that it used."),
-  is_code_overused: described(v.boolean(), "More Pis have that code than it allows."),
-  chain: described(list(nodeId), "The Pis through which it came in, its own admitter last."),
-  vouched_for: described(list(v.string()), "The keys of the visitors' changes that it carried."),
-  unadopted: described(allDeviceSettingsSchema, "The sensors that it uses by itself."),
+  admitted_by: described(v.nullable(nodeId), "The Pi that let it in. The first Pi has none."),
 });
 export type MemberDocument = v.InferOutput<typeof memberSchema>;
 
-/** An entry as its Pi signed it. */
-export const signedEntrySchema = v.object({
-  body: described(v.string(), "In base64url."),
-  signature: described(v.string(), "In base64url."),
-});
-export type SignedEntryDocument = v.InferOutput<typeof signedEntrySchema>;
-
 export const joinCodeSchema = v.object({
-  key: described(nodeId, "The public key. No Pi knows the code itself."),
-  uses: wholeNumber,
-  used: described(wholeNumber, "Can exceed `uses` if a card was stolen, or the office was cut."),
-  ends: time,
-  by: v.string(),
+  id: v.string(),
+  uses: described(wholeNumber, "The number of Pis that may join with this code."),
+  used: described(wholeNumber, "This can exceed `uses` after a network partition."),
   state: word(["open", "used-up", "expired", "revoked"]),
+  expires_at: time,
+  ...creationFields,
 });
 export type JoinCodeDocument = v.InferOutput<typeof joinCodeSchema>;
+
+export const newJoinCodeSchema = v.object({
+  ...joinCodeSchema.entries,
+  code: described(v.string(), "Use it as `watercooler join CODE`. It is only shown once."),
+});
+export type NewJoinCodeDocument = v.InferOutput<typeof newJoinCodeSchema>;
+
+const USES_RANGE = `Enter a whole number from 1 to ${USES_MAX}.`;
+export const usesSchema = v.pipe(
+  v.number(USES_RANGE),
+  v.integer(USES_RANGE),
+  v.minValue(1, USES_RANGE),
+  v.maxValue(USES_MAX, USES_RANGE),
+);
+
+export const newJoinCodeBody = v.pipe(
+  v.strictObject({
+    uses: optionalField(usesSchema, "The number of Pis that may join with it. The default is 1."),
+    expires_at: optionalField(timeOfRequest, "By default, the code expires after 24 hours."),
+  }),
+  v.examples([{ uses: 1 }]),
+);
 
 const matching = (pattern: RegExp) => v.pipe(v.string(), v.maxLength(200), v.regex(pattern));
 

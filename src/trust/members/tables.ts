@@ -1,113 +1,100 @@
 import * as v from "valibot";
-import { bytes, many, record, text } from "#base/bytes/tlv";
-import type { NodeId } from "#base/id";
-import { oncePer } from "#base/once-per";
+import { type NodeId, parseNodeId } from "#base/id";
 import { WALL_MS_MAX } from "#base/time/time";
-import { administrators, EXAMPLE_KEY, removers } from "#feature/writers";
-import { SIGNATURE_BYTES } from "#mesh/protocol/replica/entry";
-import type { Replica, ReplicaPorts } from "#mesh/protocol/replica/replica";
+import { EXAMPLE_KEY } from "#feature/fields";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { Removal } from "#mesh/protocol/replica/replica";
 import { keyOfParts, nodeKey, textKey } from "#mesh/tables/keys";
-import { nodeIdField, ownTable } from "#mesh/tables/own-table";
-import { register, type Written } from "#mesh/tables/register";
-import {
-  DIGEST_LENGTH,
-  digestOf,
-  type Ending,
-  endingWith,
-  MARK_LENGTH,
-  REMOVED_NAME_LENGTH_MAX,
-  STAYING_MAX,
-} from "./ending.ts";
-import { USES_MAX } from "./schemas.ts";
+import { register } from "#mesh/tables/register";
+import { EXAMPLE_ID, ID_PATTERN } from "#office/access/schemas";
+import { creationSchema, EXAMPLE_CREATION } from "#office/access/tables";
+import { usesSchema } from "./schemas.ts";
 
+/** Whole ids would not fit into a removal. Their last 12 characters are 70 bits of the key. */
+const ID_SUFFIX_LENGTH = 12;
+/** The number of such suffixes that fit into one value, beside any name. */
+export const STAYING_MAX = 240;
+
+const codeKey = textKey((id) => ID_PATTERN.test(id));
 const lists = ["nodes", "mesh"];
 
-/** The join codes by their public keys. Only the Pi that admits checks uses and end. */
+/**
+ * All join codes by id, including revoked ones. No Pi stores more of a code than its public key.
+ */
 export const joinCodeTable = register({
   name: "join-code",
-  key: nodeKey,
+  key: codeKey,
   schema: v.object({
-    uses: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(USES_MAX)),
-    /** Unix milliseconds. */
-    endsMs: v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX)),
-  }),
-  writers: administrators,
-  log: "with value",
-  example: { key: EXAMPLE_KEY, value: { uses: 1, endsMs: 1_800_000_000_000 } },
-});
-
-const endingKey = keyOfParts({
-  subject: nodeKey,
-  signer: nodeKey,
-  digest: textKey((text) => text.length === DIGEST_LENGTH),
-});
-type EndingKey = Parameters<typeof endingKey.format>[0];
-
-/** Strict: with other fields, a value could grow too long when the owner signs it again. */
-const endingSchema: v.GenericSchema<unknown, Ending> = v.strictObject({
-  salt: v.pipe(v.string(), v.length(DIGEST_LENGTH)),
-  staying: v.pipe(v.array(v.pipe(v.string(), v.length(MARK_LENGTH))), v.maxLength(STAYING_MAX)),
-  name: v.optional(v.pipe(v.string(), v.maxLength(REMOVED_NAME_LENGTH_MAX))),
-});
-
-/** A key can have several endings. A Pi stays only if all of them keep it. */
-const ending = {
-  key: endingKey,
-  schema: ({ digest }: EndingKey) =>
-    v.pipe(
-      endingSchema,
-      v.check((value) => digestOf(value) === digest, "the key belongs to another value"),
+    publicKey: v.pipe(
+      v.string(),
+      v.check((text) => parseNodeId(text) !== undefined),
     ),
-  writers: removers,
+    uses: usesSchema,
+    expiresMs: v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX)),
+    created: creationSchema,
+  }),
+  log: ["uses"],
   example: {
-    key: { subject: EXAMPLE_KEY, signer: EXAMPLE_KEY, digest: digestOf(endingWith([])) },
-    value: endingWith([]),
+    key: EXAMPLE_ID,
+    value: { publicKey: EXAMPLE_KEY, uses: 1, expiresMs: 1, created: EXAMPLE_CREATION },
   },
-  takesBack: true,
-  lists,
-};
-
-export const revokedCodeTable = register({ name: "revoked-code", ...ending });
-export const removedPiTable = register({ name: "removed-pi", ...ending, log: "while in force" });
-
-/** Groups rows or writes of these two tables by the Pi or the code that they end. */
-export const endingsBySubject = oncePer((rows: readonly Written<EndingKey, Ending>[]) => {
-  const endings = new Map<NodeId, Ending[]>();
-  for (const { key, value } of rows) {
-    if (value) endings.set(key.subject, [...(endings.get(key.subject) ?? []), value]);
-  }
-  return endings as ReadonlyMap<NodeId, readonly Ending[]>;
+  lists: ["access"],
 });
 
-/** The removed Pis, each with its removals that count. */
-export const removedPis = (replica: Replica) => endingsBySubject(removedPiTable.rows(replica));
+// The other tables are grow-only sets: nothing deletes a row, and the rows of a removed Pi are
+// copied. So a revocation is final, and a code that was used up never becomes usable again.
 
-/** The revoked join codes, each with its revocations that count. */
-export const revokedCodes = (replica: Replica) => endingsBySubject(revokedCodeTable.rows(replica));
-
-/** A Pi's own name, and the first rooms of its configuration. */
-export const NAMES_MAX = 8;
-
-/** The signature of a join code for one Pi. */
-export const permitRecord = record({
-  code: nodeIdField(1),
-  names: many(text(2, 64), NAMES_MAX),
-  signature: bytes(3, SIGNATURE_BYTES, SIGNATURE_BYTES),
+export const revokedCodeTable = register({
+  name: "revoked-code",
+  key: codeKey,
+  schema: v.literal(true),
+  usesReserve: true,
+  example: { key: EXAMPLE_ID, value: true },
+  lists: ["access"],
 });
-export type Permit = Parameters<typeof permitRecord.encode>[0];
 
-/** The Pis that a Pi admitted. They have used a code, even if they never start. */
-export const admittedTable = ownTable({
+/** Each admission, with the id of its join code. A new Pi may ask several members at once. */
+export const admittedTable = register({
   name: "admitted",
-  key: nodeKey,
-  record: permitRecord,
-  durability: "durable",
+  key: keyOfParts({ node: nodeKey, admitter: nodeKey }),
+  schema: v.object({ code: v.pipe(v.string(), v.regex(ID_PATTERN)) }),
+  log: "never",
+  usesReserve: true,
+  example: { key: { node: EXAMPLE_KEY, admitter: EXAMPLE_KEY }, value: { code: EXAMPLE_ID } },
+  lists: ["access"],
 });
 
-export const MEMBER_TABLES = [joinCodeTable, revokedCodeTable, removedPiTable, admittedTable];
+/** If several Pis remove the same one, only the members that all of them list stay. */
+export const removedPiTable = register({
+  name: "removed-pi",
+  key: keyOfParts({ node: nodeKey, remover: nodeKey }),
+  schema: v.object({
+    /** The name is kept for the audit log, because the Pi's own entries are deleted. */
+    name: v.optional(v.pipe(v.string(), v.maxLength(64))),
+    /** The `idSuffix` of each Pi that it had admitted so far. */
+    staying: v.pipe(
+      v.array(v.pipe(v.string(), v.length(ID_SUFFIX_LENGTH))),
+      v.maxLength(STAYING_MAX),
+    ),
+  }),
+  log: ["name"],
+  usesReserve: true,
+  example: {
+    key: { node: EXAMPLE_KEY, remover: EXAMPLE_KEY },
+    value: { name: "lab-pi", staying: [] },
+  },
+  lists,
+});
 
-/** Tells a replica which Pis were removed. */
-export const removals: NonNullable<ReplicaPorts["removals"]> = {
-  isChangedBy: (key) => removedPiTable.isChangedBy(key),
-  nodesIn: (replica) => [...removedPis(replica).keys()],
-};
+export const MEMBER_TABLES = [joinCodeTable, revokedCodeTable, admittedTable, removedPiTable];
+
+export function idSuffix(node: NodeId): string {
+  return node.slice(-ID_SUFFIX_LENGTH);
+}
+
+/** The removal of a Pi in an entry. Returns undefined for all other entries. */
+export function removalIn(entry: Entry): Removal | undefined {
+  const { key, value } = removedPiTable.writtenIn(entry) ?? {};
+  if (key === undefined || value === undefined) return undefined;
+  return { node: key.node, keeps: (admitted) => value.staying.includes(idSuffix(admitted)) };
+}

@@ -32,7 +32,7 @@ import {
 test("a backup is a tar file for its owner only, with checksums for sha256sum", async (t) => {
   const folder = tempFolder(t);
   stoppedNode(join(folder, "data"), "a");
-  writeFileSync(join(folder, "data", "mesh-root-key.txt"), "secret");
+  writeFileSync(join(folder, "data", "setup-code"), "secret");
   const path = join(folder, "pi.backup");
   await backUpStopped(join(folder, "data"), path);
   assert.equal(statSync(path).mode & 0o777, 0o600);

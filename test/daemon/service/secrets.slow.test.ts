@@ -7,10 +7,9 @@ import { join } from "node:path";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS } from "#base/time/time";
 import { checkConfig } from "#config/check";
-import { administratorOf } from "../../support/administrator.ts";
+import { administratorOf, OLIVIA } from "../../support/administrator.ts";
 import { folder } from "../../support/cli-harness.ts";
 import { devicesOf } from "../../support/devices.ts";
-import { officeChanges } from "../../support/office-changes.ts";
 import { until } from "../../support/until.ts";
 import { serve } from "./service-node.ts";
 
@@ -79,10 +78,10 @@ test("no secret is in a log or an answer, whatever fails", { skip }, async (cont
   const startMs = performance.now();
   const data = join(folder(context), "data");
   const node = await serve(context, { ...config, data }, WATCHDOG_MS);
-  const advice = [{ kind: "temperature", above: 24, say: "hot" }];
+  const advice = { hot: { kind: "temperature", above: 24, say: "hot" } };
   const administrator = await administratorOf(data, node.api);
   const get = async (path: string) => (await administrator.fetch(node.api + path)).json();
-  await administrator.change(node.api, await officeChanges({ advice, ...secretive(host) }, get));
+  await administrator.send(node.api, "PATCH", "/v1/settings", { advice, ...secretive(host) });
   const pi = (await get("/v1/node")) as { id: string; name: string };
   // Nothing listens on port 9, so the plug has a problem to show.
   const plug = { name: "plug", kind: "light", address: "127.0.0.1:9", password: secret("plug") };
@@ -91,8 +90,7 @@ test("no secret is in a log or an answer, whatever fails", { skip }, async (cont
   await administrator.change(node.api, devicesOf(pi, { sensors, outputs }));
   const text = async (path: string) => (await fetch(`${node.api}${path}`)).text();
   const body = JSON.stringify({ sensor: "climate", kind: "temperature", value: 30 });
-  const authorization = `Bearer ${administrator.key.secret}`;
-  const headers = { "content-type": "application/json", authorization };
+  const headers = { "content-type": "application/json", ...administrator.headers };
   await fetch(`${node.api}/v1/readings`, { method: "POST", headers, body });
   const failing = /announcing to .+? failed/g;
   await until("announcements fail", () => (node.log.match(failing) ?? []).length >= 3);
@@ -109,7 +107,7 @@ test("no secret is in a log or an answer, whatever fails", { skip }, async (cont
   await until("the plug fails", async () => /failing/.test(await text("/v1/devices")));
   const answers = await Promise.all(paths.map(text));
   // The path of a database is shown only to administrators.
-  answers.push(await text("/v1/settings"), JSON.stringify(await get("/v1/device-settings")));
+  answers.push(await text("/v1/settings"), JSON.stringify(await get("/v1/devices")));
   answers.push(JSON.stringify(await get("/v1/settings")).replace(secret("base"), ""));
   assert.match(answers.join(), /HTTP 401|refuse/);
 
@@ -126,14 +124,11 @@ test("no secret is in a log or an answer, whatever fails", { skip }, async (cont
     assert.match(node.status, /refused/);
   }
   answers.push(await text("/v1/health"));
-  const rootKey = readFileSync(join(data, "mesh-root-key.txt"), "utf8").trim();
   node.child.kill("SIGTERM");
   await node.ended;
   const output = [node.log, ...node.heard.flatMap(({ lines }) => lines), ...answers].join("\n");
   assert.doesNotMatch(output, new RegExp(MARK));
-  for (const word of rootKey.split(/\s+/).filter((one) => one.length > 20)) {
-    assert.ok(!output.includes(word), "the output contains the root key");
-  }
+  for (const text of [OLIVIA.password, administrator.token]) assert.ok(!output.includes(text));
   assert.doesNotMatch(output, /PRIVATE KEY/);
   // Each kind of failure is logged at once, and then once a minute.
   const kinds = (node.log.match(/^<4>announcing to .+? failed/gm) ?? []).map(String);

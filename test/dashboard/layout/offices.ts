@@ -6,9 +6,8 @@ import { historyFeature } from "#office/history/feature";
 import { labelChange } from "#office/network/changes";
 import { phoneChange } from "#office/people/changes";
 import { placeChange, roomChange, targetChange } from "#office/rooms/changes";
-import { simSigner } from "../../simulator/trust.ts";
 import { serve } from "../../support/api-harness.ts";
-import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { type Bearer, MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { TARGET_RULE } from "../../support/office-changes.ts";
 import { LONG_NAME } from "../booked-office.ts";
 import { wavyChart, wavyRooms } from "../fake-history.ts";
@@ -73,9 +72,9 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
   await office.run(20 * SECOND_MS);
   await furnish(pis, names);
   await office.run(20 * SECOND_MS);
-  await addPeople(lab, names);
+  const administrators = await addPeople(lab, names);
   await office.run(20 * SECOND_MS);
-  if (state === "bad") await spoil(pis, names);
+  if (state === "bad") await spoil(pis, administrators);
   for (const number of [1, 2, 4, 5]) lab.see(macOf(number), `192.0.2.${100 + number}`);
   await office.run(2 * SECOND_MS);
 
@@ -119,23 +118,19 @@ async function furnish([lab, reception, meeting]: Pis, names: Names): Promise<vo
   ]);
 }
 
-async function addPeople(lab: MemoryPi, { people, devices }: Names): Promise<void> {
-  const person = (name: string) => ({ name, key: simSigner(name).id });
-  const link = { name: devices[3], role: "view", endsMs: null };
-  await lab.change([{ key: "owner", value: person(people[0]) }]);
+/** Returns the sessions of the two administrators. */
+async function addPeople(lab: MemoryPi, { people, devices }: Names): Promise<[Bearer, Bearer]> {
+  await lab.createToken({ name: devices[3], role: "view" });
   await lab.change([
-    { key: "administrators", value: [person(people[1])] },
-    { key: `link/${simSigner("link").id}`, value: link },
     ...people.map((name, at) => phoneChange(macOf(at + 1), name, `${at}`.repeat(8))),
     labelChange(macOf(4), { name: devices[3], watched: true }),
   ]);
+  return [await lab.addAdministrator(people[0]), await lab.addAdministrator(people[1])];
 }
 
 /** Makes conflicts of a target and a setting, loses a Pi, spoils the air, and changes a target. */
-async function spoil([lab, reception, meeting]: Pis, { people }: Names): Promise<void> {
+async function spoil([lab, reception, meeting]: Pis, [first, second]: Bearer[]): Promise<void> {
   const { office } = lab;
-  const first = simSigner(people[0]);
-  const second = simSigner(people[1]);
 
   const heal = office.cut([lab], [reception, meeting]);
   await lab.change([targetChange("lab", "temperature", 23, null)], first);

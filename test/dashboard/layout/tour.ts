@@ -7,7 +7,6 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Browser } from "playwright-core";
 import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
-import { textsIn } from "#base/language/translate";
 import { alertsFeature } from "#office/alerts/feature";
 import { AS_ADMINISTRATOR } from "../../support/api-harness.ts";
 import { inRepository } from "../../support/repository.ts";
@@ -174,9 +173,7 @@ class Tour {
     for (const shape of await tab.explore<string[]>("shapes")) this.shapes.add(shape);
     const isNew = this.shapes.size > knownCount;
 
-    // The header shortens the name of the administrator, who is the recovery key here.
-    const administrator = textsIn(this.combination.language, "common")("theRecoveryKey");
-    const found = await tab.layoutFaults([...GIVEN_NAMES, administrator]);
+    const found = await tab.layoutFaults(GIVEN_NAMES);
     found.push(...((await this.combination.moreFaults?.(tab)) ?? []));
     if (isNew) found.push(...(await tab.axeFaults()));
     const fresh = found.filter((fault) => !this.faults.has(fault));

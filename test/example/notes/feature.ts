@@ -1,36 +1,31 @@
-import * as v from "valibot";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { roomParameter } from "#feature/fields";
 import { liveList } from "#feature/live-list";
-import { operation } from "#feature/operation";
-import { roomsFeature } from "#office/rooms/feature";
-import { knownRoom } from "#office/rooms/room-of-request";
-import { noteBody, noteSchema } from "./schemas.ts";
+import { permission } from "#feature/permission";
+import { mayUseRoom } from "#office/rooms/permissions";
+import { roomTable } from "#office/rooms/tables";
+import { allNotes, noteOperations } from "./operations.ts";
+import { noteSchema } from "./schemas.ts";
 import { noteTable } from "./tables.ts";
 
 export const notesFeature: Feature<FeatureContext> = {
   tables: [noteTable],
-  operations: [
-    operation({
-      at: "PUT /v1/notes/{room}",
-      summary: "Leave a note in a room",
-      needs: "use",
-      params: v.object({ room: roomParameter }),
-      body: noteBody,
-      run: async ({ params, body, caller, context }) => {
-        const room = knownRoom(params.room, context.use(roomsFeature));
-        await caller.change([{ key: noteTable.entryKey(room), value: body.text }]);
-      },
-    }),
-  ],
+  operations: noteOperations,
   live: [
-    liveList({
-      name: "notes",
-      schema: noteSchema,
-      read: ({ replica }: FeatureContext) =>
-        noteTable.rows(replica).map(({ key, value }) => ({ room: key, text: value })),
-      keyOf: ({ room }) => room,
-    }),
+    liveList({ name: "notes", schema: noteSchema, read: allNotes, keyOf: ({ room }) => room }),
   ],
+  // API tokens may write the notes of their own rooms. Visitors may not write any.
+  permissions: [
+    permission(
+      noteTable,
+      ({ key: room }, requester, replica) =>
+        requester.kind === "token" && mayUseRoom(requester, room, replica),
+    ),
+  ],
+  // Deleting a room also deletes its note.
+  impliedChanges: (changes) =>
+    roomTable
+      .writtenBy(changes)
+      .filter(({ value }) => value?.deleted)
+      .map(({ key: room }) => noteTable.change(room)),
   create: (context) => context,
 };

@@ -105,6 +105,7 @@ test("http: the status and the text of the answer say whether it worked", async 
     ["/on", "200 ok"],
     ["/off", "200 error"],
     ["/gone", "404 no"],
+    ["/on?key=a%26b", "200 ok"],
   ]);
   const server = createServer((request, response) => {
     const [status, text] = (replies.get(request.url ?? "") ?? "500 ?").split(" ");
@@ -117,6 +118,8 @@ test("http: the status and the text of the answer say whether it worked", async 
     const driver = new UrlOutput(urls);
     await driver.switch("on", 0);
     await assert.rejects(driver.switch("off", 0), /has no "ok"/);
+    const on_url = `${base}/on?key={password}`;
+    await new UrlOutput({ ...urls, on_url, password: "a&b" }).switch("on", 0);
     const gone = new UrlOutput({ ...urls, on_url: `${base}/gone` });
     await assert.rejects(gone.switch("on", 0), /answers 404: check on_url/);
   } finally {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { linkTable } from "#feature/writers";
-import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { revokedTokenTable } from "#office/access/tables";
 import type { SimHost } from "../../simulator/host.ts";
 import { World } from "../../simulator/world.ts";
 
@@ -21,9 +20,8 @@ test("a full node refuses writes instead of losing stored ones, and can still de
   const devices = accepted.length;
   fill("target", "durable");
   assert.ok(accepted.length > devices + 500, "people can still set targets");
-  assert.ok(SHARES.set < SHARES.withdrawn);
-  const revocation = linkTable.entryKey(reader.id);
-  assert.equal(writer.write(revocation, "v", "durable"), "acked", "a link can be revoked");
+  const revocation = revokedTokenTable.entryKey(revokedTokenTable.example.key);
+  assert.equal(writer.write(revocation, "v", "durable"), "acked", "a token can be revoked");
   assert.equal(writer.write("target/0", "changed", "durable"), "acked", "an old key can change");
   const missing = () => accepted.filter((key) => reader.read(writer.id, key) === undefined);
   world.runUntil(() => missing().length === 0, 60_000);

@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { toHex } from "#base/bytes/bytes";
-import { isRemoval } from "#base/change";
-import { keyOfNodeId } from "#base/id";
 import { tables } from "#daemon/features";
 import { type Entry, VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import type { AnyRegister } from "#mesh/tables/register";
@@ -13,12 +10,11 @@ import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 
 // All registers are instances of one class, so each random history picks one from the program's
-// list of tables. The tests that depend on a register's schema or writers run for every register.
-// All writes have the example value of their register, and are told apart by their signature or
-// their `who`.
+// list of tables. The tests that depend on a register's schema run for every register. All writes
+// have the example value of their register, and are told apart by the name of their author.
 
-// A removal is never replaced or deleted: `test/trust/members/removals.slow.test.ts` has its laws.
-const registers = tables.registers.filter(({ name }) => !isRemoval(name));
+// The removal of a Pi is never replaced or deleted. `test/trust/members` has its laws.
+const registers = tables.registers.filter(({ name }) => name !== "removed-pi");
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;
 const RUNS = { numRuns: Number(process.env.LAW_RUNS ?? 60) };
 
@@ -38,32 +34,20 @@ class Office {
     return this.sites[at] as Site;
   }
 
-  get allowsVisitors(): boolean {
-    return this.table.writers.visitor?.(this.site(0).replica, this.table.example) === true;
-  }
-
-  /** Sets or deletes the value, and returns the name of that write. Visitors do what they may. */
-  write(at: number, action: "set" | "delete", as: Writer = "visitor"): string {
+  /** Sets or deletes the value, and returns the name of that write. */
+  write(at: number, action: "set" | "delete"): string {
     const { table } = this;
     const site = this.site(at);
-    let who = `write ${++this.nowMs}`;
     const { key, value } = table.example;
+    const author = { kind: "test", name: `write ${++this.nowMs}` };
     for (const seen of this.shown(site)) this.replaced.add(seen);
-    const context = site.at(this.nowMs);
-    const written = { key, value: action === "set" ? value : undefined };
-    if (as === "visitor" && table.writers.visitor?.(site.replica, written)) {
-      const done =
-        action === "set"
-          ? table.setAsVisitor(context, key, value, who)
-          : table.deleteAsVisitor(context, key, who);
-      assert.deepEqual(done, { ok: true, value: undefined });
-    } else {
-      const change = { key: table.entryKey(key), value: action === "set" ? value : undefined };
-      who = toHex(site.change(change, this.nowMs).signature);
-    }
+
+    const done = table.set(site.at(this.nowMs), key, action === "set" ? value : undefined, author);
+    assert.deepEqual(done, { ok: true, value: undefined });
+
     const entry = site.replica.get(site.self, table.entryKey(key))?.entry;
     if (entry !== undefined) this.sent.push(entry);
-    return who;
+    return author.name;
   }
 
   /** The winning write on a Pi, and the concurrent ones. */
@@ -71,13 +55,13 @@ class Office {
     const row = this.table.row(replica, this.table.example.key);
     assert.deepEqual(this.table.rows(replica), row === undefined ? [] : [row]);
     const writes = row === undefined ? [] : [row, ...row.concurrent];
-    return writes.map(({ signed, who = "" }) => (signed ? toHex(signed.signature) : who));
+    return writes.map(({ author }) => author?.name ?? "");
   }
 
   run(steps: readonly Step[]): void {
     for (const step of steps) {
       if ("from" in step) this.site(step.to).hear(this.site(step.from), this.nowMs);
-      else this.write(step.at, step.action, step.as);
+      else this.write(step.at, step.action);
     }
   }
 
@@ -86,7 +70,7 @@ class Office {
     const [removed, ...others] = this.sites as [Site, ...Site[]];
     for (const site of others) {
       site.write(...simRemoval(removed.self), this.nowMs);
-      for (const { survivors } of site.replica.takeRetired()) {
+      for (const survivors of site.replica.takeRemovals()?.survivors.values() ?? []) {
         const kept = tables.kept(site.replica, site.self, survivors);
         for (const { key, value } of kept) site.write(key, value, this.nowMs);
       }
@@ -96,11 +80,9 @@ class Office {
   }
 }
 
-type Writer = "administrator" | "visitor";
-const writer = fc.constantFrom<Writer>("administrator", "visitor");
 const at = fc.nat(3);
 const step = fc.oneof(
-  fc.record({ at, action: fc.constantFrom<"set" | "delete">("set", "set", "delete"), as: writer }),
+  fc.record({ at, action: fc.constantFrom<"set" | "delete">("set", "set", "delete") }),
   fc.record({ from: at, to: at }),
 );
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
@@ -108,13 +90,13 @@ const steps = fc.array(step, { maxLength: 20, size: "max" });
 
 const anyRegister = fc.constantFrom(...registers);
 
-const hostileJson = fc.oneof(
+const anyJson = fc.oneof(
   fc.json(),
   fc.string(),
   fc.constantFrom(`${"[".repeat(2_000)}${"]".repeat(2_000)}`, "1e999", '{"__proto__":{"x":1}}'),
 );
 const HIGHEST = Number.MAX_SAFE_INTEGER;
-const claimsAll = { version: HIGHEST, wallMs: 2 ** 47, counter: 0, below: HIGHEST, seen: [] };
+const replacesAll = { version: HIGHEST, wallMs: 2 ** 47, counter: 0, below: HIGHEST, seen: [] };
 
 test("the program has registers", () => assert.ok(registers.length >= 6));
 
@@ -138,12 +120,12 @@ test("all Pis agree, in whatever order and however often entries arrive", () => 
 });
 
 test("a write replaces all that its Pi had seen, whatever the clocks say", () => {
-  const property = fc.property(anyRegister, steps, at, writer, (table, history, last, as) => {
+  const property = fc.property(anyRegister, steps, at, (table, history, last) => {
     const office = new Office(table);
     office.run(history);
     for (const action of ["set", "delete"] as const) {
       meet(office.sites, 0);
-      const who = office.write(last, action, as);
+      const who = office.write(last, action);
       meet(office.sites, 0);
       for (const site of office.sites)
         assert.deepEqual(office.shown(site), action === "set" ? [who] : []);
@@ -166,7 +148,7 @@ test("a value and a deletion survive the removal of their Pi", () => {
 test("a deleted value does not come back from a Pi that is behind", () => {
   const property = fc.property(anyRegister, steps, (table, history) => {
     const office = new Office(table);
-    office.run([...history, { at: 0, action: "set", as: "visitor" }]);
+    office.run([...history, { at: 0, action: "set" }]);
     for (const site of office.sites) office.site(1).hear(site, 0);
     office.write(1, "delete");
     for (const site of office.removeFirst()) assert.deepEqual(office.shown(site), []);
@@ -174,90 +156,64 @@ test("a deleted value does not come back from a Pi that is behind", () => {
   fc.assert(property, RUNS);
 });
 
-for (const table of registers) {
-  const { name, example } = table;
-  const entryKey = table.entryKey(example.key);
-
-  test(`${name}: a replaced value does not come back after a crash`, () => {
+test("a replaced value does not come back after a crash", () => {
+  for (const table of registers) {
     const office = new Office(table);
     office.run([
-      { at: 1, action: "set", as: "visitor" },
+      { at: 1, action: "set" },
       { from: 1, to: 0 },
-      { at: 0, action: "set", as: "visitor" },
+      { at: 0, action: "set" },
     ]);
-    // The card has this Pi's own write, but not the one that it had seen.
-    office.site(0).replica.forget(office.site(1).self);
+
+    // The SD card has this Pi's own write, but not the one that it had seen.
+    office.site(0).replica.restore(office.site(1).self, "", []);
     office.write(0, "delete");
     meet(office.sites, 0);
-    for (const site of office.sites) assert.deepEqual(office.shown(site), []);
-  });
 
-  test(`${name}: an invalid entry is never applied, and nothing throws`, () => {
-    const forged = hostileJson.map((json) =>
-      writeRecord.encode({ ...claimsAll, json, who: "liar" }),
-    );
+    for (const site of office.sites) assert.deepEqual(office.shown(site), [], table.name);
+  }
+});
+
+test("an invalid entry is never applied and replaces nothing", () => {
+  const withAnyJson = anyJson.map((json) => writeRecord.encode({ ...replacesAll, json }));
+  for (const table of registers) {
     const office = new Office(table);
-    const honest = office.site(0);
-    const hostile = office.site(1);
-    const property = fc.property(fc.oneof(fc.uint8Array(), forged), (bytes) => {
-      const who = office.write(0, "set");
-      const [entry] = hostile.write(entryKey, bytes, 0);
-      honest.hear(hostile, 0);
-      if (entry === undefined || !tables.isValid(entry) || !office.allowsVisitors)
-        return assert.deepEqual(office.shown(honest), [who]);
-      const applied = table.get(honest.replica, example.key);
-      assert.ok(applied === undefined || table.setAsVisitor(honest.at(0), example.key, applied).ok);
+    const property = fc.property(fc.oneof(fc.uint8Array(), withAnyJson), (bytes) => {
+      const valid = office.write(0, "set");
+      const [entry] = office.site(1).write(table.entryKey(table.example.key), bytes, 0);
+      office.site(0).hear(office.site(1), 0);
+
+      const shown = office.shown(office.site(0));
+      if (entry === undefined || !tables.isValid(entry)) assert.deepEqual(shown, [valid]);
     });
     fc.assert(property, { numRuns: 10 });
-  });
+  }
+});
 
-  test(`${name}: a write that claims to replace all others can be replaced`, () => {
-    const office = new Office(table);
-    const honest = office.site(0);
-    const hostile = office.site(1);
-    office.write(0, "set");
-    const origin = keyOfNodeId(honest.self) ?? new Uint8Array(32);
-    const seen = [{ origin, version: HIGHEST, wallMs: 0, counter: 0 }];
-    const json = JSON.stringify(example.value);
-    for (const copyOf of [undefined, origin]) {
-      hostile.write(
-        entryKey,
-        writeRecord.encode({ ...claimsAll, seen, json, who: "liar", copyOf }),
-        0,
-      );
-      meet(office.sites, 0);
-      assert.equal(office.shown(honest)[0] === "liar", office.allowsVisitors);
-      for (const writer of [0, 2, 0, 3]) {
-        const who = office.write(writer, "set", writer === 2 ? "visitor" : "administrator");
-        meet(office.sites, 0);
-        for (const site of office.sites) assert.deepEqual(office.shown(site), [who]);
-      }
-    }
-  });
-}
-
-test("the longest value still fits after a write that lists the longest writes", () => {
-  const honest = new Site(1, "honest");
-  const hostile = new Site(2, "liar");
-  const seen = Array.from({ length: 64 }, (_, at) => ({
+test("the longest value still fits into an entry that replaces the writes of many Pis", () => {
+  const writer = new Site(1, "writer");
+  const other = new Site(2, "other");
+  const seen = Array.from({ length: 58 }, (_, at) => ({
     origin: new Uint8Array(32).fill(at + 10),
     version: HIGHEST,
     wallMs: HIGHEST,
     counter: HIGHEST,
   }));
-  const entryKey = picturePartTable.entryKey({ slot: 0, at: 0 });
+  const key = { slot: 0, at: 0 };
+  const entryKey = picturePartTable.entryKey(key);
+  other.write(entryKey, writeRecord.encode({ ...replacesAll, seen }), 0);
+  writer.hear(other, 0);
+
   const longest = { id: "", data: "a".repeat(JSON_BYTES_MAX - '{"id":"","data":""}'.length) };
-  for (let count = 56; count <= seen.length; count++) {
-    hostile.write(entryKey, writeRecord.encode({ ...claimsAll, seen: seen.slice(0, count) }), 0);
-    honest.hear(hostile, 0);
-    honest.change({ key: entryKey, value: longest }, 0);
-    const written = honest.replica.get(honest.self, entryKey)?.entry.value;
-    assert.ok(written && written.length <= VALUE_BYTES_MAX);
-  }
+  const author = { kind: "administrator", name: "n".repeat(64), id: "0".repeat(32) };
+  assert.ok(picturePartTable.set(writer.at(0), key, longest, author).ok);
+
+  const written = writer.replica.get(writer.self, entryKey)?.entry.value;
+  assert.ok(written && written.length <= VALUE_BYTES_MAX);
 });
 
 test("no key or value of any table makes a rule throw", () => {
-  const site = new Site(1, "liar");
+  const site = new Site(1, "lab-pi");
   const rest = fc.oneof(fc.constantFrom("", "/", "/lab", "/lab/temperature", "/0"), fc.string());
   const property = fc.property(
     fc.constantFrom(...tables.all),

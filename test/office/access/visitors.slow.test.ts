@@ -32,7 +32,7 @@ function hideGuests(router: Host): void {
   nft("add rule ip nat out oifname eth0 masquerade");
 }
 
-test("without a link, people in the office set targets and register their own phone", {
+test("without a token, people in the office set targets and register their own phone", {
   skip: lanMissing(),
 }, async (t) => {
   const lan = new Lan([undefined, undefined]);
@@ -77,11 +77,10 @@ test("without a link, people in the office set targets and register their own ph
   const unknown = laptop.request("PUT", `${at}/v1/targets/attic/temperature`, { value: 20 });
   assert.equal(unknown.status, "404", unknown.text);
 
-  // Anything else needs a key.
+  // Anything else needs a token.
   const { you } = JSON.parse(laptop.request("GET", `${at}/v1/access`).text) as AccessDocument;
   assert.deepEqual([you.kind, you.role], ["visitor", "use"]);
-  const changes = [{ key: `pi/${pi.get<{ id: string }>("/v1/node")?.id}`, value: { name: "x" } }];
-  assert.equal(laptop.request("POST", `${at}/v1/changes`, { changes }).status, "401");
+  assert.equal(laptop.request("POST", `${at}/v1/rooms`, { name: "Attic" }).status, "401");
 
   // A page of another website in a colleague's browser, also one with a name that leads to the Pi.
   const value = { value: 25 };

@@ -20,7 +20,7 @@ test("answers about a target say until when it lasts, and what the thermostat do
   pi.measure(21);
   const ask = async (question: string) =>
     (await pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURIComponent(question)}`)).answer;
-  const set = (body: object) => pi.call("PUT /v1/thermostats/lab", body);
+  const set = (body: object) => pi.call("PATCH /v1/thermostats/lab", body);
 
   assert.match(
     await ask("target in the lab"),
@@ -84,7 +84,7 @@ test("a visitor may do what the answers about the AC offer", async (context) => 
   const follow = async (question: string) => {
     const { thermostat, target, answer } = await ask(question);
     const { room, ...wish } = thermostat ?? assert.fail(answer);
-    await pi.call(`PUT /v1/thermostats/${room}`, wish, visitor);
+    await pi.call(`PATCH /v1/thermostats/${room}`, wish, visitor);
     return [wish.mode, wish.preset, target?.value].filter(Boolean).join(" ");
   };
 

@@ -139,7 +139,7 @@ test("titles are shared only while they are turned on, and no answer has the add
   feed.isDown = () => true;
   await turn(false);
   assert.deepEqual(await titles(), [undefined, undefined]);
-  for (const path of ["bookings", "changes", "log", "nodes", "settings/all"]) {
+  for (const path of ["bookings", "audit-log", "nodes", "settings"]) {
     assert.doesNotMatch(JSON.stringify(await any().call(`GET /v1/${path}`)), /hush/, path);
   }
   await assert.rejects(any().change([calendarChange("lab", "file:///hush")]), /webcal:\/\/$/);

@@ -35,7 +35,7 @@ async function warmLab(context: TestContext) {
     await pass(1);
   };
   const set = async (wish: object) => {
-    await lab.call("PUT /v1/thermostats/lab", wish);
+    await lab.call("PATCH /v1/thermostats/lab", wish);
     await pass(1);
     return lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
   };

@@ -14,7 +14,7 @@ test("a heater and a boiler that never warm their rooms need attention, despite 
   await pi.addDevices({ outputs: [{ ...heating, name: "heater", pin: 17 }, boiler] });
   const rooms = ["lab", "hall"];
   const setAll = async (change: object) => {
-    for (const room of rooms) await pi.call(`PUT /v1/thermostats/${room}`, change);
+    for (const room of rooms) await pi.call(`PATCH /v1/thermostats/${room}`, change);
   };
   const attentionAfter = async (minutes: number) => {
     for (let minute = 0; minute < minutes; minute += 1) {

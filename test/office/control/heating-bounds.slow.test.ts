@@ -15,7 +15,7 @@ const SOON_MS = 15 * SECOND_MS;
 async function heatedLab(context: TestContext) {
   const rig = await heatedByPlug(context, "shelly-plus");
   const { desk } = rig;
-  const setMode = (mode: string) => desk.call("PUT /v1/thermostats/lab", { mode });
+  const setMode = (mode: string) => desk.call("PATCH /v1/thermostats/lab", { mode });
   const setTarget = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
   const thermostat = async () =>
     summaryOf(await desk.call<ThermostatDocument>("GET /v1/thermostats/lab"));

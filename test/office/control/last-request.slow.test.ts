@@ -1,11 +1,12 @@
 // A person switches a heater off in a cold room, and then something goes wrong.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import type { OutputDocument } from "#office/control/schemas";
 import { deviceChange } from "#office/devices/changes";
 import { roomsFeature } from "#office/rooms/feature";
-import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS } from "./plug-office.ts";
@@ -17,7 +18,6 @@ const PLATFORMS = {
   ir: { on_code: "nec:0x1", off_code: "nec:0x2" },
   tasmota: { address: ADDRESS },
 };
-const ana = simSigner("Ana");
 
 /** `lab` serves a heater that runs. Ana may use its room. */
 async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
@@ -28,14 +28,12 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   const bounds = { shortest_run: "0s", shortest_pause: "0s" };
   const settings = { name: "heater", kind: "heating", platform, ...PLATFORMS[platform], ...bounds };
   await lab.addDevices({ outputs: [settings] });
-  await lab.change([
-    { key: `link/${ana.id}`, value: { name: "Ana", endsMs: null, role: "use", room: "lab" } },
-  ]);
+  const ana = await lab.createToken({ name: "Ana", role: "use", room: "lab" });
   const nowMs = () => office.world.scheduler.nowMs;
   const changes = () => (platform === "tasmota" ? plug.history : lab.device("heater").changes);
   const setTargets = () => {
     for (const room of ["lab", "desk"])
-      lab.use(roomsFeature).targets.set(room, "temperature", 21, "");
+      lab.use(roomsFeature).targets.set(room, "temperature", 21, BY_MQTT);
   };
   const run = (spanMs: Millis) => {
     for (const pi of office.pis.filter(({ host }) => host.isRunning)) {
@@ -60,7 +58,7 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   await run(15 * SECOND_MS);
   assert.ok(isOn());
   const off = (forMs = OFF_MS) => desk.switch("lab", "heater", { state: "off", forMs }, ana);
-  return { office, lab, desk, plug, nowMs, changes, isOn, run, shown, edit, cutPower, off };
+  return { office, lab, desk, plug, nowMs, changes, isOn, run, shown, edit, cutPower, off, ana };
 }
 
 type ColdLab = Awaited<ReturnType<typeof coldLab>>;
@@ -204,7 +202,7 @@ test("automatic in the new room ends off by hand from the old one", async (conte
 });
 
 test("a request that ends early is reported for as long as it should have lasted", async (context) => {
-  const { lab, desk, off, run, shown } = await coldLab(context, "relay");
+  const { lab, desk, run, shown } = await coldLab(context, "relay");
   const isReported = async () => /has ended early/.test((await shown()).problem ?? "");
   await desk.switch("lab", "heater", { state: "on", forMs: MINUTE_MS });
   await run(10 * SECOND_MS);
@@ -215,9 +213,15 @@ test("a request that ends early is reported for as long as it should have lasted
   assert.ok(await isReported(), "a restart has ended it");
   await run(45 * SECOND_MS);
   assert.equal(await isReported(), false);
+});
+
+test("off by hand lasts when its API token is revoked", async (context) => {
+  const { desk, ana, off, run, isOn, shown } = await coldLab(context, "relay");
   await off();
   await run(5 * SECOND_MS);
-  await desk.change([{ key: `link/${ana.id}` }]);
-  await run(5 * SECOND_MS);
-  assert.ok(await isReported(), "its link was removed");
+
+  await desk.call(`DELETE /v1/tokens/${ana.id}`);
+  await run(MINUTE_MS);
+  const { who, problem } = await shown();
+  assert.deepEqual([isOn(), who, problem], [false, "Ana", undefined]);
 });

@@ -146,6 +146,19 @@ test("a plug that runs out of nonces keeps running, and still obeys", async (con
   assertBounds();
 });
 
+test("an API token resets a trip", async (context) => {
+  const { plug, desk, run } = await heatedByPlug(context, "shelly-plus");
+  const token = await desk.createToken({ name: "Rui", role: "use" });
+  plug.overload();
+  await run(2 * PAUSE_MS);
+  plug.loadW = 1_000;
+  assert.equal(plug.isOn, false);
+
+  await desk.switch("lab", "heater", { state: "on" }, token);
+  await run(15 * SECOND_MS);
+  assert.equal(plug.isOn, true);
+});
+
 test("a command over MQTT does not reset a trip, and the plug's button does", async (context) => {
   const { plug, desk, run, shown } = await heatedByPlug(context, "shelly-plus");
   await desk.setOffice({ mqtt: { url: "mqtt://broker", outputs: "write" } });

@@ -4,8 +4,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { OutputDocument } from "#office/control/schemas";
 import { deviceChange, removalChanges } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
-import { endingChange } from "#trust/members/changes";
-import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
+import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
@@ -139,7 +138,7 @@ test("a plug that is off and still draws power is reported", async (context) => 
 test("the plug of a removed Pi says that it needs a room", async (context) => {
   const { plug, lab, desk, run, shown } = await heatedByPlug(context, "shelly1");
   lab.kill();
-  await desk.change([endingChange("removed-pi", lab.host.id, SIM_RECOVERY_KEY.id)]);
+  desk.context.mesh.write(...simRemoval(lab.host.id), "durable");
   await run(30 * SECOND_MS);
   assert.match((await shown()).problem ?? "", problemPattern("device-without-room"));
   assert.deepEqual(plug.changes, ["on", "off"]);

@@ -1,15 +1,14 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import type { Signer } from "#base/change";
 import { isOfType } from "#base/problems/fault";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { controlFeature } from "#office/control/feature";
 import type { OutputView } from "#office/control/output-views";
 import { explainInEnglish } from "#office/control/shared/output-reason";
 import { roomsFeature } from "#office/rooms/feature";
-import { simSigner } from "../../simulator/trust.ts";
-import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
 import { faultsOf, problemPattern } from "../../support/problems.ts";
 
 const FREE = { shortest_run: "0s", shortest_pause: "0s", longest_run: "4h" };
@@ -17,12 +16,6 @@ const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ..
 
 const yamlOf = (outputs: readonly object[]) => `outputs: ${JSON.stringify(outputs)}`;
 const outputsOf = (pi: MemoryPi) => pi.use(controlFeature).outputs;
-
-const ana = simSigner("Ana");
-const linkOf = ({ id }: Signer, limits: object) => ({
-  key: `link/${id}`,
-  value: { name: "Ana", endsMs: null, ...limits },
-});
 
 async function labAndDesk(context: TestContext, outputs: readonly object[] = [HEATER]) {
   const office = new MemoryOffice(context);
@@ -44,7 +37,7 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
   const { office, lab, desk, heater } = await labAndDesk(context);
   assert.deepEqual(seenBy(desk).reason, { type: "thermostat-off" });
   lab.measure(18);
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
+  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");
 
@@ -66,7 +59,7 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
       node: "lab-0",
     },
   );
-  await desk.call("PUT /v1/thermostats/lab", { mode: "off" });
+  await desk.call("PATCH /v1/thermostats/lab", { mode: "off" });
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
   const receipts = outputsOf(desk).receipts("lab", "heating");
@@ -92,7 +85,7 @@ test("a room that has nothing but an output is known on all Pis", async (context
 test("somebody switches an output from another Pi, and it ends by itself", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   lab.measure(25);
-  await desk.change([linkOf(ana, { role: "use", room: "lab" })]);
+  const ana = await desk.createToken({ name: "Ana", role: "use", room: "lab" });
   await desk.switch("lab", "heater", { state: "on", forMs: 30 * MINUTE_MS }, ana);
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on");
@@ -105,22 +98,27 @@ test("somebody switches an output from another Pi, and it ends by itself", async
   assert.equal(seenBy(desk).mode, "automatic");
 });
 
-test("only a link for its room switches an output, and revoking the link ends that", async (context) => {
+test("an API token for its room switches an output, and a visitor never does", async (context) => {
   const { office, desk, heater } = await labAndDesk(context);
-  const on = () => desk.switch("lab", "heater", { state: "on" }, ana);
-  assert.equal(outputsOf(desk).switch("lab", "heater", { state: "on" }).ok, false, "a visitor");
-  for (const limits of [{ role: "view" }, { role: "use", room: "desk" }]) {
-    await desk.change([linkOf(ana, limits)]);
-    await assert.rejects(on(), { status: 403 });
+  const switchOn = (sender: Sender) =>
+    office.wait(desk.call("PUT /v1/outputs/lab/heater", { state: "on" }, sender));
+
+  await assert.rejects(switchOn({ ip: "10.0.0.9" }), { status: 401 });
+  for (const limits of [
+    { role: "view" },
+    { role: "push" },
+    { role: "use", room: "desk" },
+    { role: "use", floor: "2" },
+  ] as const) {
+    const token = await desk.createToken({ name: "Ana", ...limits });
+    await assert.rejects(switchOn(token), { status: 403 });
   }
-  const longestName = "会".repeat(40);
-  await desk.change([linkOf(ana, { role: "use", name: longestName })]);
-  await on();
+  assert.deepEqual(heater.changes, []);
+
+  const longestName = `${"会".repeat(21)}a`;
+  await switchOn(await desk.createToken({ name: longestName, role: "use", room: "lab" }));
   await office.run(2 * SECOND_MS);
   assert.deepEqual([heater.state, seenBy(desk).who], ["on", longestName]);
-  await desk.change([{ key: `link/${ana.id}` }]);
-  await office.run(2 * SECOND_MS);
-  assert.equal(heater.state, "off");
 });
 
 test("automatic takes a request back", async (context) => {
@@ -180,7 +178,7 @@ test("the shortest pause holds after a restart", async (context) => {
     { ...HEATER, shortest_pause: "5min" },
   ]);
   lab.measure(18);
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
+  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   await office.run(6 * MINUTE_MS);
   assert.equal(heater.state, "on");
   lab.kill();
@@ -222,7 +220,7 @@ test("a heater is off when the Pi with the only sensor dies, and says so", async
   const { office, desk, heater } = await labAndDesk(context);
   const window = await office.add("window-2", "window");
   window.measure(18, { room: "lab" });
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
+  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   await office.run(30 * SECOND_MS);
   assert.equal(heater.state, "on");
   window.kill();
@@ -238,7 +236,7 @@ test("a heater follows the other sensor of its room when a Pi with one dies", as
     lab.measure(value);
     if (window.host.process !== undefined) window.measure(value, { room: "lab" });
   };
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
+  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   measure(18);
   await office.run(30 * SECOND_MS);
   assert.equal(heater.state, "on");
@@ -254,7 +252,7 @@ test("a heater follows the other sensor of its room when a Pi with one dies", as
 
 test("a heater goes off when a Pi's entry has an impossible value", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
-  desk.use(roomsFeature).targets.set("lab", "temperature", 21, "10.0.0.9");
+  desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   lab.measure(18);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");

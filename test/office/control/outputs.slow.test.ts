@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import type { OutputDocument, ReceiptDocument, SwitchableDocument } from "#office/control/schemas";
+import type { OutputDocument, ReceiptDocument } from "#office/control/schemas";
 import type { Reason } from "#office/control/shared/output-reason";
 import { explainInEnglish } from "#office/control/shared/output-reason";
 import type { TargetDocument } from "#office/rooms/schemas";
@@ -16,7 +16,7 @@ import { en } from "../ask/answer-patterns.ts";
 
 const WAIT_MS_MAX = 60_000;
 const PATH = "/v1/outputs/lab/heater";
-const BY_KEY: Reason = { type: "by-hand", who: "the recovery key" };
+const BY_ROOT: Reason = { type: "by-hand", who: "root" };
 
 function tooCold(value: number): Reason {
   return { type: "thermostat", aim: "working", kind: "temperature", value, target: 21 };
@@ -60,13 +60,13 @@ test("people see on every node why a heater is on, and switch it only with permi
   // By hand, from the other node.
   const off = await cli("outputs", "switch", "lab", "heating", "off", "--for", "30min");
   assert.equal(off.code, 0, off.stderr);
-  await shown("off", BY_KEY);
-  const byKey = explainInEnglish(BY_KEY, "off");
+  await shown("off", BY_ROOT);
+  const byRoot = explainInEnglish(BY_ROOT, "off");
   const end = textPattern("output-reasons", "until", { until: /\d{4}-\d\d-\d\d \d\d:\d\d/ });
-  assert.match((await cli("why", "lab", "heater")).stdout, pattern`${byKey} ${end}\n`);
+  assert.match((await cli("why", "lab", "heater")).stdout, pattern`${byRoot} ${end}\n`);
   const [now] = (await hall.get<OutputDocument[]>("/v1/outputs")) ?? [];
   assert.equal(now?.mode, "by-hand");
-  assert.equal(now?.who, "the recovery key");
+  assert.equal(now?.who, "root");
   const lastsMs = Date.parse(now?.until ?? "") - Date.now();
   assert.ok(lastsMs > 28 * 60_000 && lastsMs < 32 * 60_000, now?.until);
   assertFailed(
@@ -85,21 +85,17 @@ test("people see on every node why a heater is on, and switch it only with permi
   const working = textPattern("thermostat-states", "sentences.working", { setpoint: "21 °C" });
   assert.match(why.stdout, pattern`^Thermostat in lab: heating\. ${working}\n`);
   assert.match(why.stdout, pattern`\nheater in lab: on\. ${isTooCold}`);
-  assert.match(why.stdout, pattern`off +${byKey}`);
+  assert.match(why.stdout, pattern`off +${byRoot}`);
   const receipts = await hall.get<ReceiptDocument[]>(`${PATH}/receipts`);
   assert.ok((receipts?.length ?? 0) >= 3 && receipts?.every(({ valid }) => valid));
 
-  // A link for one room is for no other, and has a name. A visitor switches nothing.
-  const made = await cli("access", "add", "Ana", "--role", "use", "--room", "lab", "--json");
-  const { secret } = JSON.parse(made.stdout) as { readonly secret: string };
-  const asAna = (...args: string[]) => cli(...args, "--link", secret);
+  // An API token switches under its own name. A visitor switches nothing.
+  const ana = await hall.createToken({ name: "Ana", role: "use", room: "lab" });
+  const asAna = (...args: string[]) => cli(...args, "--token", ana.token);
   assert.equal((await asAna("outputs", "switch", "lab", "heater", "off")).code, 0);
   await shown("off", { type: "by-hand", who: "Ana" });
-  const { ticket } = (await hall.get<SwitchableDocument>(PATH)) ?? assert.fail();
-  const changes = [{ key: "switch/lab/heater", value: { state: "on", ticket } }];
   const headers = { "content-type": "application/json" };
-  const body = JSON.stringify({ changes });
-  const refused = await fetch(`${hall.api}/v1/changes`, { method: "POST", body, headers });
+  const refused = await fetch(hall.api + PATH, { method: "PUT", body: '{"state":"on"}', headers });
   assert.equal(refused.status, 401);
   assert.equal((await hall.get<TargetDocument>("/v1/targets/lab/temperature"))?.value, 21);
 
@@ -136,7 +132,7 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   // A thermostat that is off says so, and the office's file has what a visitor has set.
   assertFailed(await cli("target", "lab", "mode", "cool"), 1, /choose off or heat/);
-  const asVisitor = { method: "PUT", body: '{"mode":"off"}', headers };
+  const asVisitor = { method: "PATCH", body: '{"mode":"off"}', headers };
   assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 200);
   assert.match(
     await target("lab", "23"),
@@ -163,7 +159,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   assert.match(stored.stdout, problemPattern("request-waiting"));
   await hall.end("SIGKILL");
   for (const node of [lab, hall]) node.start();
-  await shown("off", BY_KEY);
+  await shown("off", BY_ROOT);
 });
 
 test("outputs try-rule says for how long a rule would have applied, also with nobody there", async (context) => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import { controlFeature } from "#office/control/feature";
 import type { OutputDocument } from "#office/control/schemas";
 import { roomsFeature } from "#office/rooms/feature";
@@ -35,7 +36,7 @@ export async function heatedByPlug(test: TestContext, model: PlugModel, options:
   await lab.addDevices({ outputs: [{ ...settings, password }] });
   await office.run(10 * SECOND_MS);
   // The room stays at 17 °C. With a higher target, the first longest run would limit the heater.
-  desk.use(roomsFeature).targets.set("lab", "temperature", 19, "10.0.0.9");
+  desk.use(roomsFeature).targets.set("lab", "temperature", 19, BY_MQTT);
 
   const nowMs = () => office.world.scheduler.nowMs;
   /** The document from which a Pi's page shows the heater. */

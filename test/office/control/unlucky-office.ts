@@ -1,8 +1,10 @@
 // Random misfortunes in an office of three Pis, with a plug of each model and a relay.
+
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { pick, randomInt, SeededRandom } from "#base/random";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import { Refused } from "#feature/operation";
 import { controlFeature } from "#office/control/feature";
 import { deviceChange } from "#office/devices/changes";
@@ -66,7 +68,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   const relay = { ...BOUNDS, name: "relay", kind: "heating", platform: "relay", pin: 17 };
   await lab.addDevices({ outputs: [relay, ...plugs.map(({ settings }) => settings)] });
   // The rooms stay at 17 °C. With a higher target, limited heaters would seldom run.
-  for (const room of ROOMS) lab.use(roomsFeature).targets.set(room, "temperature", 19, "10.0.0.9");
+  for (const room of ROOMS) lab.use(roomsFeature).targets.set(room, "temperature", 19, BY_MQTT);
   await office.run(20 * SECOND_MS);
 
   const backups = new Map(pis.map((pi) => [pi, pi.host.disk.copy()]));

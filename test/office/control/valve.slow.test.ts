@@ -53,7 +53,7 @@ async function heatedByValve(context: TestContext, ...others: readonly object[])
   await lab.setOffice({ week: Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) });
   await lab.addDevices({ outputs: [VALVE, ...others] });
   const set = async (wish: object) => {
-    await lab.call("PUT /v1/thermostats/lab", wish);
+    await lab.call("PATCH /v1/thermostats/lab", wish);
     await office.run(10 * SECOND_MS);
   };
   await office.run(10 * SECOND_MS);
@@ -196,14 +196,14 @@ for (const pausedS of [19, 40]) {
     await office.run(MINUTE_MS);
 
     lab.host.isFrozen = true;
-    await hall.call("PUT /v1/thermostats/lab", { usual: 23 });
+    await hall.call("PATCH /v1/thermostats/lab", { usual: 23 });
     await office.run(pausedS * SECOND_MS);
     assert.equal(valve.setpoint, 23);
 
     lab.host.thaw();
     await office.run(MINUTE_MS);
     assert.equal((await shown()).mode, "automatic");
-    await hall.call("PUT /v1/thermostats/lab", { usual: 20 });
+    await hall.call("PATCH /v1/thermostats/lab", { usual: 20 });
     await office.run(10 * SECOND_MS);
     assert.equal(valve.setpoint, 20);
   });

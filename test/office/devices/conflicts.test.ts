@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
-import { EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { deviceChange, removalChanges } from "#office/devices/changes";
 import { devicesFeature } from "#office/devices/feature";
 import { PINS } from "#office/devices/pins";
@@ -31,7 +31,7 @@ function on(pi: MemoryPi, name: string, settings: object) {
 function refusal(pi: MemoryPi, ...devices: readonly object[]): string {
   const changes = devices.map((settings, at) => on(pi, "abc".charAt(at), settings));
   try {
-    const asker = { author: undefined, host: undefined };
+    const asker = { kind: "root", role: "admin", host: undefined } as const;
     devicesFeature.checkChanges?.(changes, pi.use(devicesFeature), asker);
     return "none";
   } catch (error) {

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
 import {
-  calibrated,
   deviceChange,
   newDeviceId,
   removalChanges,
   successorChange,
 } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
+import { calibrated } from "#office/devices/shared/calibration";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 

@@ -50,7 +50,6 @@ test("a sensor without its bus says what to do, on every Pi, until it is removed
   assert.match(lab.log, /load ".*better-sqlite3/);
   const loaded = loadedPackages(lab.log);
   assert.ok(loaded.has("ws"));
-  assert.ok(![...loaded].some((name) => name.includes("zxcvbn")), "it rates no passwords");
   const wireless = ["@homebridge/dbus-native", "esphome-client", "mqtt"];
   assert.deepEqual(
     wireless.filter((name) => loaded.has(name)),

@@ -2,11 +2,10 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { I2cError } from "#firmware-bridge/buses/i2c/port";
-import { deviceChange, removalChanges } from "#office/devices/changes";
+import { deviceChange, removalChanges, successorChange } from "#office/devices/changes";
 import { idOfFind } from "#office/devices/finds";
 import type { DeviceDocument, DeviceSettings, FoundDocument } from "#office/devices/schemas";
 import { foundTable } from "#office/devices/tables";
-import { removal } from "#trust/members/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { faultsOf } from "../../support/problems.ts";
 import { RegisterChip } from "../../support/stand-ins/i2c.ts";
@@ -108,16 +107,10 @@ test("a Pi that replaces another one opens each chip once, under its old id", as
   for (const pi of [lab, hall]) plugInChip(pi);
   await found();
   const id = idOfFind(lab.host.id, "i2c-1 0x76");
-  const unadopted = { [id]: (await settings())[id] ?? assert.fail() };
-  const old = { id: lab.host.id, name: null, room: null, code: null, unadopted };
-  const { changes } = removal(
-    [{ ...old, is_code_overused: false, chain: [], vouched_for: [] }],
-    old.id,
-    { signer: old.id, successor: hall.host.id },
-  );
+  const unadopted = (await settings())[id] ?? assert.fail();
   lab.kill();
-  await hall.change(changes.filter(({ key }) => /^(device|successor)\//.test(key)));
-  assert.deepEqual(await settings(), { [id]: { ...unadopted[id], pi: hall.host.id } });
+  await hall.change([deviceChange(id, unadopted), successorChange(lab.host.id, hall.host.id)]);
+  assert.deepEqual(await settings(), { [id]: { ...unadopted, pi: hall.host.id } });
   await hall.change(removalChanges(id));
   const fresh = (await found()).filter(({ pi }) => pi === hall.host.id);
   assert.deepEqual([await settings(), fresh.map(({ what }) => what)], [{}, ["BME280"]]);

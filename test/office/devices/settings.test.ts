@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { parse } from "yaml";
-import { EXAMPLE_KEY } from "#feature/writers";
+import { EXAMPLE_KEY } from "#feature/fields";
 import type { SensorConfig } from "#firmware-bridge/catalogue";
 import { parseDevice } from "#firmware-bridge/catalogue";
 import { deviceTable } from "#office/devices/tables";

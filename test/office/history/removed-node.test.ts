@@ -3,34 +3,32 @@ import test from "node:test";
 import { HOUR_MS } from "#base/time/time";
 import { Publisher, toPublished } from "#office/history/exchange/publisher";
 import type { SegmentServer } from "#office/history/exchange/segment-server";
-import { historyTable, removedHistoryTable } from "#office/history/tables";
-import { meet, newIdentity, TrustedPi } from "../../trust/trusted-pi.ts";
+import { historyTable } from "#office/history/tables";
+import type { MemoryPi } from "../../support/memory-office.ts";
+import { remove, TrustedOffice } from "../../trust/trusted-office.ts";
 
 const hashes = (fill: number) =>
   toPublished("raw", [{ startMs: HOUR_MS, hash: new Uint8Array(32).fill(fill) }]);
 
 /** The first bytes of the hashes by which a node checks another one's history. */
-function believed({ context }: TrustedPi, about: TrustedPi) {
+function believed({ context }: MemoryPi, about: MemoryPi) {
   const publisher = new Publisher(context, {} as SegmentServer);
-  return publisher.publishedBy(about.id, "raw").map(({ hash }) => hash[0]);
+  return publisher.publishedBy(about.host.id, "raw").map(({ hash }) => hash[0]);
 }
 
-test("the history of a removed Pi stays as it was, whatever a thief or a member writes", () => {
-  const first = new TrustedPi(newIdentity(), "first");
-  const second = first.admit("second");
-  const stolen = first.admit("stolen");
-  const liar = first.admit("liar");
-  const pi = first.admit("pi");
-  historyTable.set(stolen.context, "raw", hashes(1));
-  removedHistoryTable.set(liar.context, { tier: "raw", node: stolen.id }, hashes(2));
-  meet([first, second, stolen, liar, pi]);
-  second.remove(stolen);
-  meet([first, second, liar, pi]);
-  historyTable.set(stolen.context, "raw", hashes(3));
-  pi.hear(stolen);
-  assert.deepEqual(believed(pi, stolen), [1]);
-  // The hashes outlast the Pi that kept them, and the liar's never count.
-  for (const one of [liar, second]) first.remove(one);
-  meet([first, pi]);
-  assert.deepEqual(believed(pi, stolen), [1]);
+test("the history of a removed Pi stays as the removing Pi saw it", async (t) => {
+  const office = new TrustedOffice(t);
+  const first = await office.first();
+  const remover = await office.admit(first, "remover");
+  const old = await office.admit(first, "old");
+  historyTable.set(old.context, "raw", hashes(1));
+  await office.agree([first, remover, old]);
+
+  const heal = office.cut([remover], [first, old]);
+  await remove(remover, old);
+  historyTable.set(old.context, "raw", hashes(2));
+  await office.agree([first, old]);
+  heal();
+  await office.agree([first, remover]);
+  assert.deepEqual([believed(first, old), believed(remover, old)], [[1], [1]]);
 });

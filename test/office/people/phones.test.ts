@@ -3,9 +3,9 @@ import test from "node:test";
 import fc from "fast-check";
 import { toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
-import type { ChangeAsker } from "#feature/feature";
+import { BY_MQTT } from "#feature/author";
+import type { Requester } from "#feature/permission";
 import { DELETED_KEYS_MAX } from "#mesh/protocol/replica/writer";
-import { writeRecord } from "#mesh/tables/register-write";
 import { labelChange } from "#office/network/changes";
 import { ownersByMac } from "#office/network/owners";
 import { personKey } from "#office/network/shared/person-name";
@@ -13,7 +13,7 @@ import { phoneTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
 import { cookieFor, formerRegistration } from "#office/people/cookie";
 import { checkPhones, checkWatches, writerOf } from "#office/people/phones";
-import { SIM_RECOVERY_KEY } from "../../simulator/trust.ts";
+import { simRemoval } from "../../simulator/trust.ts";
 import { meet, Site } from "../../support/office-site.ts";
 
 const MAC = "02:00:00:00:00:01";
@@ -21,12 +21,15 @@ const LAPTOP = "02:00:00:00:00:02";
 const OTHER = "02:00:00:00:00:03";
 const three = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c")] as const;
 const owner = ({ replica }: Site, mac = MAC) => ownersByMac(replica).get(mac);
-const visitors = (value: string) => ({ key: "setting/access.visitors", value: { value } });
+const visitorAt = (mac: string): Requester => ({
+  kind: "visitor",
+  role: "use",
+  host: { mac, ip: "", owner: undefined },
+});
 
-/** A visitor's write. Without a person, it removes the device. */
+/** Registers a device. Without a person, it removes the device. */
 function visit(site: Site, person: string | undefined, nowMs = 0, mac = MAC): void {
-  if (person === undefined) phoneTable.deleteAsVisitor(site.at(nowMs), mac);
-  else phoneTable.setAsVisitor(site.at(nowMs), mac, { person });
+  site.change(phoneChange(mac, person), nowMs);
 }
 
 function holds({ replica }: Site, name: string): boolean {
@@ -38,8 +41,6 @@ const at = fc.nat(2);
 const person = fc.constantFrom("anabela", "roberto", undefined);
 const step = fc.oneof(
   fc.record({ type: fc.constant("visit" as const), at, person }),
-  fc.record({ type: fc.constant("sign" as const), at, person }),
-  fc.record({ type: fc.constant("allow" as const), at, may: fc.constantFrom("use", "view") }),
   fc.record({ type: fc.constant("hear" as const), at, from: at }),
 );
 
@@ -50,16 +51,9 @@ test("all Pis agree on a device's owner in any order of messages, and forget a d
       for (const [nowMs, one] of steps.entries()) {
         const site = sites[one.at] as Site;
         if (one.type === "hear") site.hear(sites[one.from] as Site, nowMs);
-        else if (one.type === "visit") visit(site, one.person, nowMs);
-        else if (one.type === "allow") site.change(visitors(one.may), nowMs);
-        else site.change(phoneChange(MAC, one.person), nowMs);
+        else visit(site, one.person, nowMs);
       }
-      for (let round = 0; round < 3; round++) {
-        meet(sites, 30);
-        for (const site of sites) {
-          for (const { key, value } of phoneTable.orphans(site.replica)) site.write(key, value, 30);
-        }
-      }
+      meet(sites, 30);
       meet(sites, 30);
       const [first] = sites;
       for (const site of sites) {
@@ -127,7 +121,7 @@ test("a name stays deleted when the Pi that deleted it is removed", () => {
   visit(eraser, undefined, 2);
   keeper.hear(eraser, 3);
   const erased = keeper.replica.get(eraser.self, phoneTable.entryKey(MAC))?.entry ?? assert.fail();
-  keeper.replica.forget(eraser.self);
+  keeper.write(...simRemoval(eraser.self), 4);
   for (const { key, value } of phoneTable.kept(keeper.replica, keeper.self, [erased])) {
     keeper.write(key, value, 4);
   }
@@ -135,51 +129,33 @@ test("a name stays deleted when the Pi that deleted it is removed", () => {
   assert.deepEqual([owner(writer), owner(keeper)], [undefined, undefined]);
 });
 
-test("a hacked Pi can neither register nor remove a device while visitors may not", () => {
-  const [honest, hacked] = three();
-  honest.change(visitors("view"), 0);
-  honest.change(phoneChange(MAC, "Ana"), 0);
-  meet([honest, hacked], 1);
-  const order = { version: 2 ** 50, wallMs: 0, counter: 0, seen: [], below: 2 ** 49 };
-  hacked.write(phoneTable.entryKey(MAC), writeRecord.encode(order), 2);
-  const json = JSON.stringify({ person: "Eve" });
-  hacked.write(phoneTable.entryKey(OTHER), writeRecord.encode({ ...order, json }), 2);
-  meet([honest, hacked], 3);
-  assert.deepEqual([...ownersByMac(honest.replica)], [[MAC, "Ana"]]);
-});
-
 test("a taken name needs its owner's code or an administrator, and its owner stays in charge", () => {
   const [site] = three();
   site.change(phoneChange(MAC, "Ana", "12345678"), 0);
-  const from = (mac: string): ChangeAsker => ({
-    author: undefined,
-    host: { mac, ip: "", owner: undefined },
-  });
-  const author = { role: "administrator", name: "Nora", key: SIM_RECOVERY_KEY.id } as const;
   const check =
-    (sender: ChangeAsker, ...changes: Change[]) =>
+    (sender: Requester, ...changes: Change[]) =>
     () =>
       checkPhones(site.replica, changes, sender);
-  assert.throws(check(from(LAPTOP), phoneChange(LAPTOP, "ána")), /is taken/);
-  assert.throws(check(from(LAPTOP), phoneChange(LAPTOP, "Ana", "00000000")), /is taken/);
-  assert.throws(check(from(LAPTOP), phoneChange(MAC)), /not your device/);
-  assert.throws(check(from(MAC), phoneChange(LAPTOP, "Ana")), /not your device/);
-  check(from(LAPTOP), phoneChange(LAPTOP, "Ana", "12345678"))();
-  check({ author, host: undefined }, phoneChange(LAPTOP, "Ana"))();
+  assert.throws(check(visitorAt(LAPTOP), phoneChange(LAPTOP, "ána")), /is taken/);
+  assert.throws(check(visitorAt(LAPTOP), phoneChange(LAPTOP, "Ana", "00000000")), /is taken/);
+  assert.throws(check(visitorAt(LAPTOP), phoneChange(MAC)), /not your device/);
+  assert.throws(check(visitorAt(MAC), phoneChange(LAPTOP, "Ana")), /not your device/);
+  check(visitorAt(LAPTOP), phoneChange(LAPTOP, "Ana", "12345678"))();
+  check({ kind: "root", role: "admin", host: undefined }, phoneChange(LAPTOP, "Ana"))();
 
   site.change(phoneChange(LAPTOP, "Ana"), 1);
   site.change(phoneChange(OTHER, "Bo"), 1);
-  check(from(MAC), phoneChange(LAPTOP))();
-  check(from(MAC), phoneChange(MAC, "Ana Silva"), phoneChange(LAPTOP, "Ana Silva"))();
-  assert.throws(check(from(OTHER), phoneChange(OTHER, "Ana")), /somebody else is called/);
-  assert.throws(check(from(OTHER), phoneChange(LAPTOP)), /not your device/);
+  check(visitorAt(MAC), phoneChange(LAPTOP))();
+  check(visitorAt(MAC), phoneChange(MAC, "Ana Silva"), phoneChange(LAPTOP, "Ana Silva"))();
+  assert.throws(check(visitorAt(OTHER), phoneChange(OTHER, "Ana")), /somebody else is called/);
+  assert.throws(check(visitorAt(OTHER), phoneChange(LAPTOP)), /not your device/);
 });
 
 test("a visitor is never shown by a name alone", () => {
   const [site] = three();
   visit(site, "Nora");
   const names = [MAC, OTHER, "10.0.0.9", "fe80::1", "Nora", "Abe", undefined].map(
-    (who) => writerOf(site.replica, { author: undefined, who }).who,
+    (name) => writerOf(site.replica, { author: name ? { kind: "visitor", name } : undefined }).who,
   );
   const anybody = "a visitor";
   assert.deepEqual(names, [
@@ -191,6 +167,7 @@ test("a visitor is never shown by a name alone", () => {
     anybody,
     anybody,
   ]);
+  assert.deepEqual(writerOf(site.replica, { author: BY_MQTT }), { who: BY_MQTT.name });
 });
 
 test("different spellings of a name are one person, shown in the most frequent spelling", () => {
@@ -217,7 +194,7 @@ test("names are equal apart from case, accents and spaces", () => {
 test("a phone without a code can't take a name that has no code", () => {
   const [site] = three();
   site.change(phoneChange(MAC, "Ana"), 0);
-  const asker = { author: undefined, host: { mac: LAPTOP, ip: "", owner: undefined } };
+  const asker = visitorAt(LAPTOP);
   assert.throws(() => checkPhones(site.replica, [phoneChange(LAPTOP, "Ana")], asker), /is taken/);
 });
 
@@ -228,7 +205,17 @@ test("a device can't become a person's and watched in one request", () => {
   assert.throws(watch, /can't be watched/);
 });
 
-test("a cookie names a registration while its person exists, also after she was renamed", () => {
+test("a device of nobody can be watched, also in the request that takes it from its person", () => {
+  const [site] = three();
+  const watched = labelChange(MAC, { name: "Printer", watched: true });
+  checkWatches(site.replica, [watched]);
+
+  visit(site, "Ana");
+  assert.throws(() => checkWatches(site.replica, [watched]), { status: 409 });
+  checkWatches(site.replica, [phoneChange(MAC), watched]);
+});
+
+test("a cookie names a registration while its person exists, also after a rename", () => {
   const [site] = three();
   const code = "12345678";
   const [cookie] = cookieFor({ person: "Zé Silva", mac: MAC, code }).split(";");

@@ -21,7 +21,7 @@ export async function changedWeek(context: TestContext, history: object, laterDa
     deviceChange(id, { platform: "simulated_switch", name: id, pi: old.host.id, kind, room });
   await old.setOffice({ history });
   await old.change([plug("one", "lab"), plug("two", "den")]);
-  for (const room of ["lab", "den"]) await old.call(`PUT /v1/thermostats/${room}`, { usual: 21 });
+  for (const room of ["lab", "den"]) await old.call(`PATCH /v1/thermostats/${room}`, { usual: 21 });
 
   const running = () => office.pis.filter(({ host }) => host.isRunning);
   const setClocks = (atMs: number) => {

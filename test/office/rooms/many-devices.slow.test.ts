@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { QUOTAS } from "#mesh/protocol/replica/origin-limits";
 import { LargeOffice } from "./large-office.ts";
 
 for (const pis of [8, 200]) {
@@ -9,7 +9,7 @@ for (const pis of [8, 200]) {
     assert.equal([...office.index.all()].length, 3_000);
     assert.deepEqual([...office.limits], []);
     const { replica, self } = office.main;
-    assert.ok((replica.state(self)?.filled ?? 1) < SHARES.measured / 2);
+    assert.ok((replica.state(self)?.filled ?? 1) < QUOTAS.measurements / 2);
     const computedAfter = (change: () => void) => {
       const before = new Set(office.rooms());
       change();

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
-import { SHARES } from "#mesh/protocol/replica/origin-limits";
+import { QUOTAS } from "#mesh/protocol/replica/origin-limits";
 import { OfficeTime } from "#office/nodes/office-clock";
 import { placeChange, roomChange } from "#office/rooms/changes";
 import { CurrentRooms } from "#office/rooms/current-rooms";
@@ -21,9 +22,9 @@ function largeOffice() {
   const targets = new Targets(context as FeatureContext, new OfficeTime(context));
   for (let at = 0; at < 200; at++) {
     const room = `room-${at}`;
-    assert.ok(targets.set(room, "temperature", 21, "Ana").ok);
-    assert.ok(targets.set(room, "humidity", 45, "Ana").ok);
-    assert.ok(targets.set(room, "co2", 800, "Ana").ok);
+    assert.ok(targets.set(room, "temperature", 21, BY_MQTT).ok);
+    assert.ok(targets.set(room, "humidity", 45, BY_MQTT).ok);
+    assert.ok(targets.set(room, "co2", 800, BY_MQTT).ok);
     site.change(roomChange({ room }, { name: `Meeting room ${at}`, floor: "2" }), 0);
     site.change(placeChange(room, { x: at / 201, y: at / 203 }), 0);
   }
@@ -38,7 +39,7 @@ test("among 600 targets, a change computes only that target and its room again",
   const all = () => targetViews(site.replica);
   const look = () => [...all(), ...current.views({ ...now, targets: all() })];
   const before = new Set(look());
-  assert.ok(targets.set("room-77", "temperature", 23, "Ana").ok);
+  assert.ok(targets.set("room-77", "temperature", 23, BY_MQTT).ok);
   const computed = look().filter((view) => !before.has(view));
   assert.deepEqual(
     computed.map(({ room }) => room),
@@ -48,5 +49,5 @@ test("among 600 targets, a change computes only that target and its room again",
 
 test("what people set for 200 rooms through one Pi takes less than a third of its space", () => {
   const { site } = largeOffice();
-  assert.ok(site.replica.state(site.self)?.hasRoom("new", 1, SHARES.set / 3));
+  assert.ok(site.replica.state(site.self)?.hasRoom("new", 1, QUOTAS.settings / 3));
 });

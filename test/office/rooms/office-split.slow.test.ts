@@ -64,7 +64,7 @@ test("after a network split, both halves agree on what people set and did", {
     push(host, { kind: "count", value, passage, room: "room-0" });
 
   put(ahead, 30);
-  push(ahead, { kind: "temperature", value: 30, room: "room-0" });
+  push(ahead, { kind: "temperature", value: 21, room: "room-0" });
   walk(ahead, "in", 1);
   await agreed(lan.hosts);
   const at = one.get<RoomTargetDocument>("/v1/targets/lab/temperature")?.at ?? "";
@@ -72,12 +72,15 @@ test("after a network split, both halves agree on what people set and did", {
   put(one, 18);
   push(one, { kind: "temperature", value: 19 });
   for (const host of lan.hosts) {
-    // The later value is shown, whatever the other Pi's clock shows. Readings spread after a moment.
-    const isLater = () => ask(host, "room 0 temp")?.answer === "Room 0: 19 degrees.";
-    await until("the later value", isLater, MEET_MS_MAX);
+    // Both thermometers count, whatever their Pis' clocks show. Readings spread after a moment.
+    let warmth: AnswerDocument | undefined;
+    const hasBoth = () => {
+      warmth = ask(host, "room 0 temp");
+      return warmth?.answer === "Room 0: 20 degrees.";
+    };
+    await until("the median of both thermometers", hasBoth, MEET_MS_MAX);
     assert.deepEqual(lab(host), [18, "pi-0", []]);
-    const warmth = ask(host, "room 0 temp");
-    assert.ok((warmth?.age_s ?? Infinity) < MEET_MS_MAX / 1_000);
+    assert.ok((warmth?.age_s ?? Infinity) < MEET_MS_MAX / 1_000, JSON.stringify(warmth));
   }
 
   two.plug("br1");
@@ -99,11 +102,11 @@ test("after a network split, both halves agree on what people set and did", {
   assert.equal(counted(two), 2);
   assert.match(
     ask(two, "target lab")?.answer ?? "",
-    en("target", { room: "Lab", value: "24 degrees", person: "the recovery key" }),
+    en("target", { room: "Lab", value: "24 degrees", person: "root" }),
   );
   assert.match(
     ask(ahead, "target lab")?.answer ?? "",
-    en("target", { room: "Lab", value: "20 degrees", person: "the recovery key" }),
+    en("target", { room: "Lab", value: "20 degrees", person: "root" }),
   );
   two.plug("br0");
   await until("the halves agree", () => digest(one) === digest(two), MEET_MS_MAX);

@@ -28,7 +28,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   assert.deepEqual(stored, {
     ...target,
     by: "pi-0",
-    who: "the recovery key",
+    who: "root",
     visitor: false,
     usual: false,
     undo: null,
@@ -41,7 +41,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
 
   const settings = (node: NodeProcess, ...args: string[]) => node.cli("settings", ...args);
   const setting = await settings(first, "set", "presence.away_after", "10min");
-  assert.match(setting.stdout, /^All connected Pis use the new settings\.\n\n.*\npresence:\n/s);
+  assert.match(setting.stdout, /^All connected Pis use these settings now\.\n\n.*\npresence:\n/s);
   assertFailed(await settings(first, "set", "presence.away_after", "10"), 1, /must be a time from/);
   const change = { occupancy: { reset: "" }, presence: { away_after: "12min" } };
   await second.setOffice(change);

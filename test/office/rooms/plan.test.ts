@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import {
-  PICTURE_BYTES_MAX,
-  PICTURES_MAX,
-  pictureChanges,
-  pictureSlot,
-} from "#office/rooms/changes";
-import { pictureBytes, planPictures } from "#office/rooms/plan";
+import { pictureChanges, pictureSlot } from "#office/rooms/changes";
+import { pictureBytes, planPictures } from "#office/rooms/plan/pictures";
+import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
 import { meet, Site } from "../../support/office-site.ts";
 
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;

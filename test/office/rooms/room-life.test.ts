@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { EXAMPLE_KEY } from "#feature/writers";
 import { calendarChange } from "#office/calendars/changes";
 import { deviceChange, removalChanges } from "#office/devices/changes";
 import { placeChange } from "#office/rooms/changes";
@@ -30,16 +29,14 @@ test("a script adds, changes and deletes a room, and a visitor does not", async 
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   const { room } = await add(pi, "図書室");
   await add(pi, "会議室");
-  await pi.call(`PUT /v1/rooms/${room}`, { floor: "2", bookable: false });
-  const changed = await pi.call<RoomDocument>(`PUT /v1/rooms/${room}`, { name: "Küche" });
+  await pi.call(`PATCH /v1/rooms/${room}`, { floor: "2", bookable: false });
+  const changed = await pi.call<RoomDocument>(`PATCH /v1/rooms/${room}`, { name: "Küche" });
   assert.deepEqual([changed.room, changed.floor, changed.bookable], [room, "2", false]);
 
   for (const name of ["kuche", "LAB", "会議室", "図書室"]) {
     await assert.rejects(add(pi, name), { status: 409 }, name);
   }
   await assert.rejects(pi.call(`DELETE /v1/rooms/${room}`, undefined, VISITOR), { status: 401 });
-  const changes = [{ key: "kept-room/attic", value: true }];
-  await assert.rejects(pi.call("POST /v1/changes", { changes }, VISITOR), { status: 401 });
 
   await pi.call(`DELETE /v1/rooms/${room}`);
   assert.deepEqual(await names(pi), ["Lab", "会議室"]);
@@ -77,8 +74,8 @@ test("nothing that was set for a deleted room stays", async (context) => {
     ...usualChanges("hall", 23),
     placeChange("hall", { x: 0.5, y: 0.5 }),
     calendarChange("hall", "https://calendar.example/hall.ics"),
-    { key: `link/${EXAMPLE_KEY}`, value: { name: "Eva", role: "use", endsMs: null, room: "hall" } },
   ]);
+  const eva = await pi.createToken({ name: "Eva", role: "use", room: "hall" });
   await pi.call("PUT /v1/targets/hall/temperature", { value: 22 }, VISITOR);
   await pi.change(removalChanges("heater"));
   await pi.call("DELETE /v1/rooms/hall");
@@ -87,8 +84,9 @@ test("nothing that was set for a deleted room stays", async (context) => {
   const left = mesh.tables.registers.flatMap((table) =>
     table.rows(replica).map(({ key }) => table.entryKey(key)),
   );
-  const about = left.filter((key) => /hall|^link/.test(key));
+  const about = left.filter((key) => key.includes("hall"));
   assert.deepEqual(about, ["room/hall", "kept-room/hall"]);
+  await assert.rejects(pi.call("GET /v1/rooms", undefined, eva), { status: 401 });
   assert.deepEqual(await names(pi), ["Lab"]);
 });
 

@@ -4,8 +4,7 @@ import { err, ok } from "#base/result";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
-import { passwordChange } from "#office/devices/changes";
-import { roomChange, sensorChoice } from "#office/rooms/changes";
+import { roomChange } from "#office/rooms/changes";
 import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { en } from "../ask/answer-patterns.ts";
@@ -108,16 +107,11 @@ test("a fan without a rule follows the targets of what its room measures", async
   assert.deepEqual((await lab(pi)).followed_targets, []);
 });
 
-test("changes that nothing can ever obey are refused", async (context) => {
+test("a sensor that does not exist can't be chosen", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab", HEATER);
   await office.run(5 * SECOND_MS);
-  const changes = [
-    { key: "switch/lab/heating", value: { state: "off", ticket: "" } },
-    { key: "target/lab/co2", value: { value: null, before: null, preset: "saving" } },
-    sensorChoice("lab", "temperature", "no-such-device"),
-    passwordChange("no-such-device", "secret"),
-  ];
-  for (const change of changes) await assert.rejects(pi.change([change]), { status: 422 });
-  await pi.switch("lab", "heating", { state: "off" });
+
+  const chosen = pi.call("PUT /v1/chosen-sensors/lab/temperature", { sensor: "no-such-device" });
+  await assert.rejects(chosen, { status: 422 });
 });

@@ -7,9 +7,10 @@ import { sampleTable } from "#office/devices/tables";
 import { nodeViews } from "#office/nodes/nodes";
 import { nodeTable } from "#office/nodes/tables";
 import { phoneChange } from "#office/people/changes";
+import { targetChange } from "#office/rooms/changes";
 import { roomRules } from "#office/rooms/chosen-sensors";
 import { CurrentRooms, singleRooms } from "#office/rooms/current-rooms";
-import { passagesTable, targetTable } from "#office/rooms/tables";
+import { passagesTable } from "#office/rooms/tables";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { simRemoval } from "../../simulator/trust.ts";
 import { Site, sampleOf } from "../../support/office-site.ts";
@@ -52,7 +53,6 @@ class Watched {
   /** The same from a copy of the state, about which nothing is remembered. */
   fresh(): unknown {
     const { replica } = new Site(1, "copy");
-    replica.forget(this.main.self);
     for (const state of this.main.replica.origins()) {
       replica.restore(state.origin, state.coverage(), [...state.rows.values()]);
     }
@@ -112,14 +112,8 @@ const sets = fc.record({ at, room, value: fc.integer({ min: 18, max: 22 }) }).ma
   ({ at, room, value }): Step =>
     (office) => {
       const site = office.sites[at] as Site;
-      const key = { room, kind: "temperature" } as const;
-      const context = site.at(office.nowMs);
-      targetTable.setAsVisitor(
-        context,
-        key,
-        { value: value === 18 ? null : value, before: null },
-        MAC,
-      );
+      const change = targetChange(room, "temperature", value === 18 ? null : value, null);
+      site.change(change, office.nowMs, { kind: "visitor", name: MAC });
       office.main.hear(site, office.nowMs);
     },
 );

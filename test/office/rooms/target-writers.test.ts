@@ -1,19 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
-import { writeRecord } from "#mesh/tables/register-write";
-import { phoneTable } from "#office/network/tables";
-import { phoneChange } from "#office/people/changes";
-import type { PersonDocument } from "#office/people/schemas";
-import { roomChange, sensorChoice, targetChange } from "#office/rooms/changes";
+import { BY_MQTT } from "#feature/author";
 import { roomsFeature } from "#office/rooms/feature";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { simSigner } from "../../simulator/trust.ts";
-import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
+import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
 
 const TARGET = "/v1/targets/lab/temperature";
 const VISITOR = { ip: "10.0.0.9" };
-const PHONE = "02:00:00:00:00:01";
 const SPREAD_MS = 15_000;
 
 const room = (pi: MemoryPi, key = "lab") => pi.call<RoomDocument>(`GET /v1/rooms/${key}`);
@@ -25,24 +18,12 @@ async function twoPis(context: TestContext) {
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
   await office.run(SPREAD_MS);
-  let version = 2 ** 50;
-  /** Writes past all checks of the hall's Pi, and replaces all that came before. */
-  const forge = async (key: string, value: unknown) => {
-    const order = { version: ++version, below: version - 1, wallMs: 0, counter: 0, seen: [] };
-    const write = writeRecord.encode({ ...order, json: JSON.stringify(value), who: "Nora" });
-    hall.context.mesh.write(key, write, "durable");
-    await office.run(SPREAD_MS);
-  };
-  return { office, lab, hall, forge };
+  return { office, lab, hall };
 }
 
-test("clearing a target has a name and an undo, which a visitor can't falsify", async (context) => {
+test("a visitor sets and clears targets within limits, under their address and with an undo", async (context) => {
   const { lab } = await twoPis(context);
-  await lab.change([targetChange("lab", "temperature", 18, null)]);
-  const hidden = { changes: [targetChange("lab", "temperature", null, null)] };
-  await assert.rejects(lab.call("POST /v1/changes", hidden, VISITOR), /has just changed/);
-  const deleted = { changes: [{ key: "target/lab/temperature" }] };
-  await assert.rejects(lab.call("POST /v1/changes", deleted, VISITOR), /may not/);
+  await lab.call(`PUT ${TARGET}`, { value: 18 });
   await lab.call(`DELETE ${TARGET}`, undefined, VISITOR);
   await assert.rejects(lab.call(`GET ${TARGET}`), { status: 404 });
   const { targets, cleared } = await room(lab);
@@ -60,90 +41,53 @@ test("clearing a target has a name and an undo, which a visitor can't falsify", 
   await assert.rejects(attic, /there is no room "attic"/);
 });
 
-test("a hacked Pi can set only the targets that a visitor may, and not by name", async (context) => {
-  const { lab, forge } = await twoPis(context);
-  const key = "target/lab/temperature";
-  await lab.change([targetChange("lab", "temperature", 18, null)]);
-  await forge(key, { value: 35, before: null });
-  await forge(key, undefined);
-  assert.equal(await degrees(lab), 18);
-  await forge(key, { value: 25, before: null });
-  const { value, who, anonymous } = (await room(lab)).targets.temperature ?? {};
-  assert.deepEqual([value, who, anonymous], [25, "a visitor", true]);
-
-  await lab.setOffice({ access: { visitors: "view" } });
-  await forge(key, { value: 26, before: null });
-  assert.equal(await degrees(lab), 25);
-  await lab.setOffice({ mqtt: { url: "mqtt://broker" } });
-  assert.equal(await degrees(lab), 26, "readers can't tell it from MQTT");
-});
-
-test("a hacked Pi can change neither settings, nor rooms, nor their sensors", async (context) => {
-  const { lab, hall, forge } = await twoPis(context);
-  lab.measure(21);
-  await forge("setting/access.visitors", { value: "none" });
-  await forge("room/lab", { name: "Hacked" });
-  await lab.addDevices({ sensors: [{ platform: "push", name: "desk" }] });
-  lab.measure(21, { sensor: "lab-pi-desk" });
-  await hall.addDevices({ sensors: [{ platform: "push", name: "desk" }] });
-  hall.measure(45, { room: "lab", sensor: "hall-pi-desk" });
-  const choice = sensorChoice("lab", "temperature", "hall-pi-desk");
-  await forge(choice.key, choice.value);
-  const { name, readings } = await room(lab);
-  assert.deepEqual([name, readings.temperature?.value], ["Lab", 21]);
-  assert.deepEqual((await lab.call<{ values: object }>("GET /v1/settings")).values, {
-    advice: { stuffy: READY_RULES.stuffy },
-  });
-  await lab.change([choice]);
-  assert.equal((await room(lab)).readings.temperature?.value, 45);
-});
-
-test("a link sets any target in its room or on its floor, and nowhere else", async (context) => {
+test("MQTT has the limits of a visitor, and its name is not proved either", async (context) => {
   const { lab } = await twoPis(context);
-  const desk = simSigner("desk");
-  const wall = simSigner("wall");
-  const viewer = simSigner("viewer");
-  const link = { role: "use", endsMs: null };
-  await lab.change([
-    { key: `link/${desk.id}`, value: { ...link, name: "Desk", room: "lab" } },
-    { key: `link/${wall.id}`, value: { ...link, name: "Wall", floor: "2" } },
-    { key: `link/${viewer.id}`, value: { ...link, name: "Viewer", role: "view" } },
-    roomChange({ room: "hall" }, { floor: "2" }),
-  ]);
-  const set = (key: string, signer = desk) =>
-    lab.change([targetChange(key, "temperature", 30, null)], signer);
-  await assert.rejects(set("hall"), /may not/);
-  await assert.rejects(set("lab", wall), /may not/);
-  await assert.rejects(set("lab", viewer), /may not/);
-  await Promise.all([set("lab"), set("hall", wall)]);
-  assert.equal((await room(lab, "hall")).targets.temperature?.who, "Wall");
-  await lab.change([{ key: `link/${desk.id}` }]);
-  assert.deepEqual([await degrees(lab), await degrees(lab, "hall")], [undefined, 30]);
+  const { targets } = lab.use(roomsFeature);
+
+  assert.equal(targets.set("lab", "temperature", 29, BY_MQTT).ok, false);
+  assert.ok(targets.set("lab", "temperature", 28, BY_MQTT).ok);
+  const { who, visitor } = (await room(lab)).targets.temperature ?? {};
+  assert.deepEqual([who, visitor], [BY_MQTT.name, true]);
 });
 
-test("the targets and phones of visitors stay when visitors may no longer change them", async (context) => {
+test("an API token sets any target in its room or on its floor, and nowhere else", async (context) => {
+  const { lab } = await twoPis(context);
+  await lab.call("PATCH /v1/rooms/hall", { floor: "2" });
+  const desk = await lab.createToken({ name: "Desk", role: "use", room: "lab" });
+  const wall = await lab.createToken({ name: "Wall", role: "use", floor: "2" });
+  const viewer = await lab.createToken({ name: "Viewer", role: "view" });
+  const set = (key: string, sender: Sender) =>
+    lab.call(`PUT /v1/targets/${key}/temperature?create=yes`, { value: 30 }, sender);
+
+  await assert.rejects(set("hall", desk), { status: 403 });
+  await assert.rejects(set("lab", wall), { status: 403 });
+  await assert.rejects(set("lab", viewer), { status: 403 });
+  await assert.rejects(set("attic", desk), { status: 404 });
+
+  await Promise.all([set("lab", desk), set("hall", wall)]);
+  await assert.rejects(lab.call(`DELETE ${TARGET}`, undefined, wall), { status: 403 });
+
+  await lab.call(`DELETE /v1/tokens/${desk.id}`);
+  await assert.rejects(set("lab", desk), { status: 401 });
+  const { value, who, visitor } = (await room(lab)).targets.temperature ?? {};
+  assert.deepEqual([value, who, visitor], [30, "Desk", false]);
+});
+
+test("closing the office keeps what visitors have set, also on a Pi that catches up", async (context) => {
   const { office, lab, hall } = await twoPis(context);
-  await lab.change(["lab", "hall"].map((key) => targetChange(key, "temperature", 18, null)));
-  await lab.change([phoneChange("02:00:00:00:00:02", "Gone")]);
-  const off = await office.add("off-pi", "hall");
-  await office.run(2 * SPREAD_MS);
-  const heal = office.cut([off], [lab, hall]);
+  await lab.call("PUT /v1/targets/hall/temperature", { value: 18 });
+  await office.run(SPREAD_MS);
+
+  const heal = office.cut([lab], [hall]);
   await hall.call(`PUT ${TARGET}`, { value: 23 }, VISITOR);
   await hall.call("DELETE /v1/targets/hall/temperature", undefined, VISITOR);
-  assert.ok(phoneTable.setAsVisitor(hall.context, PHONE, { person: "Ana" }).ok);
-  assert.ok(phoneTable.deleteAsVisitor(hall.context, "02:00:00:00:00:02").ok);
-  await office.run(SPREAD_MS);
   await lab.setOffice({ access: { visitors: "none" } });
   heal();
   await office.run(8 * SPREAD_MS);
-  for (const pi of [lab, hall, off]) {
+
+  for (const pi of [lab, hall]) {
     assert.deepEqual([await degrees(pi), await degrees(pi, "hall")], [23, undefined]);
-    const people = await pi.call<PersonDocument[]>("GET /v1/people");
-    assert.deepEqual(
-      people.map(({ person }) => person),
-      ["Ana"],
-    );
-    await assert.rejects(pi.call(`PUT ${TARGET}`, { value: 20 }, VISITOR));
-    assert.ok(!pi.use(roomsFeature).targets.set("lab", "temperature", 20, "Home Assistant").ok);
+    await assert.rejects(pi.call(`PUT ${TARGET}`, { value: 20 }, VISITOR), { status: 401 });
   }
 });

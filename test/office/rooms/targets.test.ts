@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { targetTable } from "#office/rooms/tables";
+import { targetChange } from "#office/rooms/changes";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { meet, Site } from "../../support/office-site.ts";
 
@@ -8,10 +8,7 @@ const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;
 const three = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c", TWELVE_YEARS_MS)];
 
 function set(site: Site, value: number | undefined, nowMs: number): void {
-  const key = { room: "lab", kind: "temperature" } as const;
-  assert.ok(
-    targetTable.setAsVisitor(site.at(nowMs), key, { value: value ?? null, before: null }).ok,
-  );
+  site.change(targetChange("lab", "temperature", value ?? null, null), nowMs);
 }
 
 const view = (site: Site | undefined) => site && targetViews(site.replica)[0];
@@ -30,14 +27,14 @@ test("a clock that is twelve years ahead does not win over later writes", () => 
   assert.ok(a.replica.clock.latest.wallMs < a.wall(0) + TWELVE_YEARS_MS / 2, "it pulled a's clock");
 });
 
-test("after a divided mesh is one again, the last target of each half is shown", () => {
+test("after a divided mesh is one again, the later target wins, and the other is shown", () => {
   const [a, b] = three() as [Site, Site, Site];
   set(a, 18, 0);
   meet([a, b], 1);
   for (const value of [19, 20, 21]) set(a, value, 2);
   set(b, 25, 3);
   meet([a, b], 4);
-  assert.deepEqual(shown(a), [21, "a", [25]]);
+  assert.deepEqual(shown(a), [25, "b", [21]]);
   assert.deepEqual(shown(b), shown(a));
 });
 

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { ownersByMac } from "#office/network/owners";
-import { phoneTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
 import { pictureChanges, placeChange, targetChange } from "#office/rooms/changes";
-import { pictureBytes, planPictures } from "#office/rooms/plan";
+import { pictureBytes, planPictures } from "#office/rooms/plan/pictures";
 import { placeTable } from "#office/rooms/tables";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { currentSettings } from "#office/settings/tables";
@@ -52,7 +51,7 @@ for (const remover of ["has received it", "was cut off"]) {
       placeChange("lab", { x: 0.5, y: 0.5 }),
       ...pictureChanges({ slot: 0, id: "a", floor: "", type: "image/png" }, new Uint8Array(9_000)),
     ]);
-    assert.ok(phoneTable.setAsVisitor(pi.context, "02:00:00:00:00:02", { person: "Bo" }).ok);
+    await pi.call("PUT /v1/people/Bo/devices/02:00:00:00:00:02");
     await office.run(SPREAD_MS);
     assert.deepEqual(shown(other), SET);
     const times = ({ context: { replica } }: MemoryPi) =>

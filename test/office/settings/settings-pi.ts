@@ -33,7 +33,8 @@ export class SettingsPi extends Site {
     }
     const checked = this.settings.check(changes);
     if (!checked.ok) return checked.error.detail;
-    for (const change of changes) this.written.push(this.change(change, 0).key);
+    for (const change of changes) this.change(change, 0);
+    this.written.push(...changes.map(({ key }) => key));
     return "";
   }
 

@@ -17,8 +17,8 @@ test("settings that are nested deeply are refused at once", async (context) => {
   await node.up();
   const deep = `${'{"a":'.repeat(8_000)}1${"}".repeat(8_000)}`;
   const headers = { "content-type": "application/json" };
-  const body = `{"changes":[{"key":"setting/advice.deep","value":{"value":${deep}}}]}`;
-  const reply = await node.ask("/v1/changes", { method: "POST", headers, body });
+  const body = `{"advice":{"deep":${deep}}}`;
+  const reply = await node.ask("/v1/settings", { method: "PATCH", headers, body });
   assert.equal(reply?.status, 422, await reply?.text());
 });
 
@@ -80,6 +80,7 @@ test("the editor gets only the settings, and text that is no mapping deletes non
   const office = RealOffice.empty(context);
   const [node] = await office.add({ name: "pi" });
   await node.up();
+  const token = await node.createToken();
   const editor = join(office.folder, "editor.sh");
   writeFileSync(editor, 'test $# = 1 && echo "$TEXT" > "$1"\n');
   // `script` gives the command a terminal.
@@ -90,11 +91,11 @@ test("the editor gets only the settings, and text that is no mapping deletes non
       EDITOR: `sh "${editor}"`,
       TEXT,
       TMPDIR: office.folder,
-      ...office.administrator.env,
+      ...token.env,
     };
     return spawnSync("script", ["-qec", command, "/dev/null"], { env, encoding: "utf8" }).stdout;
   };
-  assert.match(save("presence: { away_after: 7min }"), /use the new settings/);
+  assert.match(save("presence: { away_after: 7min }"), /use these settings now/);
   const [, draft = ""] = /still in (\S+).*it must be a mapping/s.exec(save("oops")) ?? [];
   assert.equal(readFileSync(draft, "utf8"), "oops\n");
   assert.deepEqual((await shown(node))?.values, { presence: { away_after: "7min" } });

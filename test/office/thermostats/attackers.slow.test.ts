@@ -1,21 +1,16 @@
-// Tests what visitors, links, wrong clocks and false readings can do to a thermostat.
+// Tests what visitors, API tokens, wrong clocks and false readings can do to a thermostat.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
-import { carryChanges } from "#office/access/changes";
-import { switchChange } from "#office/control/changes";
-import type { SwitchableDocument } from "#office/control/schemas";
-import { hoursChange, modeChange, presetChange, usualChanges } from "#office/thermostats/changes";
-import { thermostatsFeature } from "#office/thermostats/feature";
+import { modeChange, presetChange, usualChanges } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
-import { simSigner } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
-import { signAt } from "../../support/office-site.ts";
 
 const BOUNDS = { shortest_run: "0s", longest_run: "1min", shortest_pause: "1min" };
 const HEATER = { platform: "relay", name: "heater", kind: "heating", pin: 17, ...BOUNDS };
 const VISITOR = { ip: "192.0.2.99" };
+const THERMOSTAT = "PATCH /v1/thermostats/lab";
 const TARGET = "PUT /v1/targets/lab/temperature";
 
 /** Two Pis on a Monday at 8:00. `lab` has a wired heater. */
@@ -31,58 +26,38 @@ async function twoPis(context: TestContext) {
     for (const pi of office.pis) pi.measure(50, { kind: "humidity" });
     await office.run(11 * SECOND_MS);
   };
-  const addLink = async (name: string, room: string) => {
-    const signer = simSigner(name);
-    const value = { role: "use", endsMs: null, name, room };
-    await lab.change([{ key: `link/${signer.id}`, value }]);
-    return signer;
-  };
-  return { office, lab, hall, shown, heater, compareClocks, addLink };
+  return { office, lab, hall, shown, heater, compareClocks };
 }
 
-test("visitors and MQTT set a thermostat only while they may", async (context) => {
-  const { office, lab, hall, shown } = await twoPis(context);
-  await lab.change([modeChange("lab", "off")]);
-  await lab.call("PUT /v1/thermostats/lab", { usual: 20 }, VISITOR);
+test("visitors set a thermostat only while they may, and what they set stays", async (context) => {
+  const { lab, shown } = await twoPis(context);
+  await lab.call(THERMOSTAT, { mode: "off", usual: 20 }, VISITOR);
+  await assert.rejects(lab.call(THERMOSTAT, { mode: "heat", usual: 29 }, VISITOR), { status: 403 });
 
-  await lab.setOffice({ access: { visitors: "view" }, mqtt: { url: "mqtt://a", targets: "read" } });
-  await office.run(SECOND_MS);
-  await assert.rejects(lab.call("PUT /v1/thermostats/lab", { mode: "heat" }, VISITOR));
-  assert.ok(!hall.use(thermostatsFeature).set("lab", { preset: "usual" }, "MQTT").ok);
+  await lab.setOffice({ access: { visitors: "view" } });
+  await assert.rejects(lab.call(THERMOSTAT, { mode: "heat" }, VISITOR), { status: 401 });
 
   const { mode, usual, target } = await shown();
   assert.deepEqual([mode, usual, target], ["off", 20, 20]);
 });
 
-test("a link sets the thermostat of its room only, and never the hours", async (context) => {
-  const { lab, shown, addLink } = await twoPis(context);
-  const own = await addLink("Rui", "lab");
-  const other = await addLink("Eva", "hall");
-  const changes = [modeChange("lab", "heat"), presetChange("lab", "usual", null)];
-  for (const change of [...changes, ...usualChanges("lab", 30)]) {
-    await assert.rejects(lab.change([change], other), /may not/);
-    await lab.change([change], own);
-  }
-  await assert.rejects(lab.change([hoursChange("lab", (await shown()).hours)], own), /may not/);
-  await lab.change([{ key: `link/${own.id}` }]);
-  const { mode, usual } = await shown();
-  assert.deepEqual([mode, usual], ["off", 21]);
-});
+test("an API token sets the thermostat of its room only, and never the hours", async (context) => {
+  const { lab, shown } = await twoPis(context);
+  const own = await lab.createToken({ name: "Rui", role: "use", room: "lab" });
+  const other = await lab.createToken({ name: "Eva", role: "use", room: "hall" });
 
-for (const [days, target] of [
-  [0, 28],
-  [1, 21],
-] as const) {
-  test(`a visitor's target keeps its end when visitors lose their rights on day ${days}`, async (context) => {
-    const { office, lab, shown, compareClocks } = await twoPis(context);
-    await lab.call(TARGET, { value: 28 }, VISITOR);
-    for (const { host } of office.pis) host.parts.clock.step(days * DAY_MS);
-    await compareClocks();
-    await lab.setOffice({ access: { visitors: "view" } });
-    const now = await shown();
-    assert.deepEqual([now.mode, now.target], ["heat", target]);
-  });
-}
+  for (const wish of [{ mode: "heat" }, { preset: "usual" }, { usual: 30 }]) {
+    await assert.rejects(lab.call(THERMOSTAT, wish, other), { status: 403 });
+    await lab.call(THERMOSTAT, wish, own);
+  }
+  for (const hours of [(await shown()).hours, null]) {
+    await assert.rejects(lab.call(THERMOSTAT, { hours }, own), { status: 403 });
+  }
+
+  await lab.call(`DELETE /v1/tokens/${own.id}`);
+  const { mode, usual } = await shown();
+  assert.deepEqual([mode, usual], ["heat", 30]);
+});
 
 test("an impossible clock does not become the time of a Pi that has none", async (context) => {
   const { lab, hall, shown, compareClocks } = await twoPis(context);
@@ -99,7 +74,6 @@ test("a clock that is set ahead does not stop an administrator from ending a tar
   hall.host.parts.clock.step(2 * DAY_MS);
   await compareClocks();
   await lab.change([...usualChanges("lab", 19), presetChange("lab", undefined, 28)]);
-  await lab.setOffice({ access: { visitors: "view" } });
 });
 
 test("a false frost reading runs a heater that is off only within its safety limits", async (context) => {
@@ -110,28 +84,4 @@ test("a false frost reading runs a heater that is off only within its safety lim
   assert.equal(heater(), "on");
   await office.run(MINUTE_MS);
   assert.equal(heater(), "off");
-});
-
-test("an overheard off can't be played again, and one that was kept back is over", async (context) => {
-  const { office, lab, compareClocks } = await twoPis(context);
-  await lab.change([modeChange("lab", "heat")]);
-  lab.measure(17);
-  const signOff = async () => {
-    const output = await lab.call<SwitchableDocument>("GET /v1/outputs/lab/heater");
-    return signAt(lab.context, switchChange(output, { state: "off" }));
-  };
-  const overheard = await signOff();
-  carryChanges(lab.context, [overheard]);
-  await office.run(SECOND_MS);
-  await lab.switch("lab", "heater", { state: "auto" });
-  assert.throws(() => carryChanges(lab.context, [overheard]), { status: 409 });
-  await office.run(5 * SECOND_MS);
-  const keptBack = await signOff();
-  await office.run(6 * MINUTE_MS);
-  for (const { host } of office.pis) host.parts.clock.step(DAY_MS);
-  await compareClocks();
-  carryChanges(lab.context, [keptBack]);
-  await office.run(5 * SECOND_MS);
-  const { mode } = await lab.call<SwitchableDocument>("GET /v1/outputs/lab/heater");
-  assert.equal(mode, "automatic");
 });

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import type { OutputDocument, ReceiptDocument } from "#office/control/schemas";
 import { roomsFeature } from "#office/rooms/feature";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
-import { hoursChange } from "#office/thermostats/changes";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -26,7 +26,7 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
   await office.run(5 * SECOND_MS);
   await desk.setOffice({ office: { time_zone: "UTC" } });
   const set = (wish: object, sender?: object) =>
-    desk.call<ThermostatDocument>("PUT /v1/thermostats/lab", wish, sender);
+    desk.call<ThermostatDocument>("PATCH /v1/thermostats/lab", wish, sender);
   const target = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
   /** The heater's state and the thermostat's aim, soon after the room had a temperature. */
   const at = async (degC: number) => {
@@ -63,11 +63,11 @@ test("a new thermostat is off, and heats only on working days once it is on", as
 });
 
 test("a room has its own hours, and is warm outside them for somebody who is there", async (context) => {
-  const { lab, desk, set, at } = await heatedLab(context);
+  const { lab, set, at } = await heatedLab(context);
   const { hours } = await set({ mode: "heat" });
-  const own = hoursChange("lab", { ...hours, monday: "14:00-16:00" });
-  await assert.rejects(desk.call("POST /v1/changes", { changes: [own] }, VISITOR), { status: 401 });
-  await desk.change([own]);
+  const own = { hours: { ...hours, monday: "14:00-16:00" } };
+  await assert.rejects(set(own, VISITOR), { status: 401 });
+  await set(own);
   assert.equal(await at(19), "off: saving 16 until 01-05 12:00");
   lab.measure(1, { kind: "motion", sensor: "pir" });
   assert.equal(await at(19), "on: occupied 21");
@@ -102,8 +102,8 @@ test("a Pi with a wrong clock refuses a target, instead of losing it", async (co
   desk.host.parts.clock.startIn1970();
   await at(18);
   await assert.rejects(target(23), /clock of this Pi is wrong/);
-  assert.equal(desk.use(roomsFeature).targets.set("lab", "temperature", 23, "MQTT").ok, false);
-  assert.equal(desk.use(thermostatsFeature).set("lab", { preset: "usual" }, "MQTT").ok, false);
+  assert.equal(desk.use(roomsFeature).targets.set("lab", "temperature", 23, BY_MQTT).ok, false);
+  assert.equal(desk.use(thermostatsFeature).set("lab", { preset: "usual" }, BY_MQTT).ok, false);
 });
 
 test("a Pi whose clock says tomorrow refuses a target, which would last two days", async (context) => {
@@ -248,7 +248,7 @@ test("a shared boiler runs while any of its rooms needs it", async (context) => 
     ["hall", "lab"],
   );
   await target(21);
-  await desk.call("PUT /v1/thermostats/hall", { mode: "heat" });
+  await desk.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   assert.deepEqual(await boilerAt(18, 22), { state: "on", type: "needed", room: "lab" });
   assert.deepEqual(await boilerAt(22, 18), { state: "on", type: "needed", room: "hall" });
   assert.deepEqual(await boilerAt(22, 22), { state: "off", type: "not-needed" });
@@ -263,7 +263,7 @@ test("a boiler does not run for a valve that fails to open, or has stopped answe
   };
   lab.measure(18, { room: "hall", sensor: "hall" });
   desk.device("valve").isBroken = true;
-  await desk.call("PUT /v1/thermostats/hall", { mode: "heat" });
+  await desk.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   assert.equal(await boilerAfter(15 * SECOND_MS), "off");
   desk.device("valve").isBroken = false;
   assert.equal(await boilerAfter(15 * SECOND_MS), "on");

@@ -4,15 +4,9 @@ import type { Problem } from "#base/problems/problem";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { ONLY } from "#mesh/tables/keys";
 import { updaterTable } from "#office/nodes/restarts";
-import {
-  automaticChange,
-  cancelChanges,
-  restartChange,
-  resumeChanges,
-  updateChange,
-} from "#office/updates/changes";
 import { updatesFeature } from "#office/updates/feature";
 import type { UpdatesDocument } from "#office/updates/schemas";
+import { updateTable } from "#office/updates/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { StandInUpdater } from "../../support/stand-ins/updater.ts";
 
@@ -54,12 +48,12 @@ async function threePis(context: TestContext) {
     rowOf,
     orders: () => pis.map(({ updater }) => updater.orders.length),
     alerts: async () => (await last.call<Problem[]>("GET /v1/alerts")).map(({ type }) => type),
-    async start(round = "a") {
-      await last.change([updateChange(NEW, round)]);
+    async start() {
+      await last.call("POST /v1/updates/rollout", { version: NEW });
       await run(TURN_MS);
     },
     async resume() {
-      await last.change(resumeChanges(await shown()));
+      await last.call("POST /v1/updates/rollout/resume");
       await run(TURN_MS);
     },
     async restart(pi: MemoryPi, version = pi.version) {
@@ -116,7 +110,7 @@ test("a Pi that went back stops all, and tries again only after a new start", as
   second.updater.begin(NEW, OLD);
   second.updater.end("went_back", "stopped");
   await run();
-  await start("b");
+  await start();
   assert.deepEqual(orders(), [2, 1, 0]);
 });
 
@@ -180,7 +174,7 @@ test("a source that keeps failing is shown, while updates are automatic", async 
   await run();
   assert.deepEqual(await alerts(), ["update-source-lost"]);
 
-  await last.change([automaticChange("off")]);
+  await last.setOffice({ updates: { automatic: false } });
   await run();
   assert.deepEqual(await alerts(), []);
 });
@@ -198,7 +192,8 @@ test("a stuck Pi with another source names no version, and delays a rollout only
   assert.deepEqual([await alerts(), orders()], [["update-stuck"], [0, 0, 0]]);
 
   await resume();
-  const attempt = { version: NEW, round: "a", step: "went-back", log: [] } as const;
+  const { round = "" } = updateTable.get(first.context.replica, ONLY) ?? {};
+  const attempt = { version: NEW, round, step: "went-back", log: [] } as const;
   updaterTable.set(first.context, ONLY, { ...report, attempt });
   await run();
   assert.deepEqual([(await shown()).state, orders()], ["running", [0, 1, 0]]);
@@ -206,7 +201,7 @@ test("a stuck Pi with another source names no version, and delays a rollout only
 
 test("a version that the source does not have hides no release", async (context) => {
   const { last, pis, run, shown } = await threePis(context);
-  await last.change([updateChange("30.0", "a")]);
+  await last.call("POST /v1/updates/rollout", { version: "30.0" });
   for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0, series_s: 0 };
   await run();
   assert.equal((await shown()).available, null);
@@ -234,11 +229,11 @@ test("the office takes a release after seven days, on a working morning", async 
 
   await goTo(7, 15);
   await goTo(12, 10);
-  await last.change([automaticChange("off")]);
+  await last.setOffice({ updates: { automatic: false } });
   await goTo(14, 10);
   assert.deepEqual(orders(), [0, 0, 0]);
 
-  await last.change([automaticChange("on")]);
+  await last.setOffice({ updates: { automatic: true } });
   await run(TURN_MS);
   assert.deepEqual(orders(), [1, 0, 0]);
 });
@@ -248,14 +243,14 @@ test("a cancelled version is not taken, until an administrator starts it again",
   for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0, series_s: 0 };
   await start();
   first.updater.begin(NEW, OLD);
-  await last.change(cancelChanges(await shown(), NEW));
+  await last.call("DELETE /v1/updates/rollout");
   first.updater.end("went_back", "no_page");
   await run(TURN_MS);
   const { state, version, available, automatic_from } = await shown();
   assert.deepEqual([state, version, available, automatic_from], ["idle", null, NEW, null]);
   assert.deepEqual([await alerts(), orders()], [[], [1, 0, 0]]);
 
-  await start("b");
+  await start();
   assert.deepEqual(orders(), [2, 0, 0]);
 });
 
@@ -279,7 +274,7 @@ test("an order to restart is obeyed once, and not during a trial", async (contex
   await run();
   assert.deepEqual(await alerts(), ["pi-needs-restart"]);
 
-  await last.change([restartChange(await rowOf(first)) ?? assert.fail()]);
+  await last.call(`POST /v1/nodes/${first.host.id}/restart`);
   await run();
   assert.equal(first.updater.orders.length, 0);
 

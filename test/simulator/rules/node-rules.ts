@@ -51,7 +51,7 @@ const AT_START: readonly HostRule[] = [
         if (replica.isRetired(origin)) continue;
         for (const { key, body, signature } of entries) {
           const decoded = entryCodec.decode(body, signature);
-          if (!decoded.ok || replica.isWithdrawn(decoded.value)) continue;
+          if (!decoded.ok || replica.isRedacted(decoded.value)) continue;
           const isHere = state?.knows(decoded.value.dot) === true && state.rows.has(key);
           if (!isHere) return `${decoded.value.key} of ${shortId(origin)} is missing`;
         }
@@ -75,7 +75,7 @@ function removedOnDisk(host: SimHost): readonly NodeId[] {
   return entries.flatMap(({ body, signature }) => {
     const decoded = entryCodec.decode(body, signature);
     return (
-      (decoded.ok && decoded.value.value && removedPiTable.keyOf(decoded.value.key)?.subject) || []
+      (decoded.ok && decoded.value.value && removedPiTable.keyOf(decoded.value.key)?.node) || []
     );
   });
 }
@@ -194,8 +194,8 @@ export class NodeRules {
     if (left === 0 && count % DISK_CHECKS === 0) this.check(ALWAYS, host);
     const { replica, transport, boot } = process;
     for (const { origin } of replica.origins()) {
-      const rule = { name: "a removed node has no entries left", source: MEMBERS };
-      if (replica.isRetired(origin)) this.report(rule, host, shortId(origin));
+      const rule = { name: "no other node keeps the entries of a removed one", source: MEMBERS };
+      if (origin !== host.id && replica.isRetired(origin)) this.report(rule, host, shortId(origin));
     }
     for (const { peer } of transport.stats()) {
       const name = `${boot} ${peer}`;

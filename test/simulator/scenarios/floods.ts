@@ -38,7 +38,7 @@ function flood(
 ): { calmMs: Millis; floodedMs: Millis; rows: number } {
   const [flooder, ...others] = hosts as [SimHost, ...SimHost[]];
   const calmMs = othersWrite(world, others);
-  // A hacked node ignores the limits that it should keep to.
+  // A node with a bug ignores the limits that it should keep to.
   const own = flooder.process?.replica.state(flooder.id);
   if (own !== undefined) own.hasRoom = () => true;
   const endMs = world.scheduler.nowMs + FLOOD_MS;

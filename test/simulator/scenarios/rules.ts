@@ -63,7 +63,7 @@ export const rules: readonly Scenario[] = [
       }
       world.multicastWorks = true;
       sendForged(world, at(hosts, 1));
-      const [admin, removed, stolen, ...others] = hosts as [
+      const [admin, removed, frozen, ...others] = hosts as [
         SimHost,
         SimHost,
         SimHost,
@@ -74,19 +74,19 @@ export const rules: readonly Scenario[] = [
       at(others, 0).stop();
       at(others, 0).start();
       // One removed node does not answer, and one node hears of both removals late.
-      stolen.isFrozen = true;
+      frozen.isFrozen = true;
       const late = at(others, 1);
       const reconnect = world.cut(
         [late],
         hosts.filter((host) => host !== late),
       );
-      for (const { id } of [removed, stolen]) {
+      for (const { id } of [removed, frozen]) {
         const done = admin.process?.node.write(...simRemoval(id), "durable");
         expect(done?.ok, "a node removes another");
       }
       world.run(10 * SECOND_MS);
       reconnect();
-      stolen.kill();
+      frozen.kill();
       expect(!removed.isMember, "the removed node knows it");
       expect(removed.write("setting", "late", "durable") === "refused", "it writes no more");
       for (const host of others) sendUnaskedReplies(host);

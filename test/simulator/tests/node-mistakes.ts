@@ -38,9 +38,8 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "the link of a removed node stays open",
     file: "driver.ts",
-    from: `    this.closeSoon(origin);
-`,
-    to: "",
+    from: "this.closeSoon(peer);",
+    to: "void peer;",
   },
   {
     name: "a removed node goes on writing",
@@ -52,8 +51,7 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "the entries of a removed node stay",
     file: "protocol/replica/replica.ts",
-    from: `    this.forget(node);
-`,
+    from: "if (origin !== this.ports.self) this.forget(origin);",
     to: "",
   },
   {
@@ -110,8 +108,8 @@ export const NODE_MISTAKES: readonly NamedMistake[] = [
   {
     name: "the entries of a removed node stay on the disk",
     file: "persistence.ts",
-    from: "if (this.droppedOrigins.size > 0) {",
-    to: "if (this.droppedOrigins.size > 1_000) {",
+    from: "const forget = [...this.droppedOrigins];",
+    to: "const forget: NodeId[] = [];",
   },
   {
     name: "the number of an incarnation is not reserved",

@@ -53,7 +53,7 @@ test("a published release on arm64", { skip }, async (t) => {
 
   await t.test("the native modules load, and a serial board sends a reading", async () => {
     const sensors = [{ platform: "serial", name: "board", path: "/dev/ttyS0" }];
-    await pi.ask("POST", "/v1/changes", { changes: devicesOf(self, { sensors }) });
+    await pi.change(devicesOf(self, { sensors }));
     const arrives = async () => {
       pi.say(JSON.stringify({ sensor: "lamp", kind: "light", value: 1234 }));
       return (await pi.ask("GET", "/v1/readings")).includes('"value":1234');

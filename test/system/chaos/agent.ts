@@ -1,5 +1,4 @@
-// Sends HTTP requests to a node from inside its network namespace. Started with an IPC channel,
-// and with an administrator's secret in WATERCOOLER_LINK.
+// Sends HTTP requests to a node from inside its network namespace. It needs an IPC channel.
 import { request } from "node:http";
 
 export interface Question {
@@ -8,6 +7,8 @@ export interface Question {
   readonly path: string;
   readonly body: string | undefined;
   readonly limitMs: number;
+  /** The admin token for requests that change something. */
+  readonly token: string;
 }
 
 /** Status 0 means that there was no answer. */
@@ -17,14 +18,14 @@ export interface Reply {
   readonly text: string;
 }
 
-function answer({ id, method, path, body, limitMs }: Question): void {
+function answer({ id, method, path, body, limitMs, token }: Question): void {
   let isDone = false;
   const reply = (status: number, text: string) => {
     if (isDone) return;
     isDone = true;
     process.send?.({ id, status, text } satisfies Reply);
   };
-  const authorization = `Bearer ${process.env.WATERCOOLER_LINK}`;
+  const authorization = `Bearer ${token}`;
   const headers = method === "GET" ? {} : { "content-type": "application/json", authorization };
   const options = { host: "127.0.0.1", port: 8080, method, path, headers, agent: false };
   const asked = request(options, (response) => {

@@ -24,6 +24,8 @@ export interface PiOptions {
 /** A host with its own disk, an adjustable clock, and an agent that sends requests to its node. */
 export class Pi {
   readonly data: string;
+  /** The admin token of its agent. It does not use the socket file, which a full disk can lack. */
+  token = "";
   private readonly disk: string;
   private readonly wallFile: string;
   private agent: ChildProcess | undefined;
@@ -64,8 +66,7 @@ export class Pi {
 
   startAgent(): void {
     const command = ["netns", "exec", this.host.name, process.execPath, WITH_TSX, AGENT];
-    const env = { ...process.env, ...this.host.office.administrator.env };
-    const agent = spawn("ip", command, { stdio: ["ignore", "inherit", "inherit", "ipc"], env });
+    const agent = spawn("ip", command, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     agent.on("message", (reply: Reply) => {
       this.waiting.get(reply.id)?.(reply);
       this.waiting.delete(reply.id);
@@ -88,6 +89,7 @@ export class Pi {
       method,
       path,
       limitMs: ANSWER_MS_MAX,
+      token: this.token,
       body: body === undefined ? undefined : JSON.stringify(body),
     } satisfies Question;
     return new Promise((resolve) => {

@@ -105,6 +105,12 @@ export class Chaos {
     if (tookMs === undefined)
       await this.fail(-1, undefined, ["the nodes did not agree after the start"]);
     for (const { host } of this.office.pis) await host.change(host.devices(BOX));
+
+    const { token } = await (this.office.pis[0] as Pi).host.createToken();
+    for (const pi of [...this.office.pis, this.office.visitor]) pi.token = token;
+    if ((await within(START_MS_MAX, () => agree(this.office.pis))) === undefined) {
+      await this.fail(-1, undefined, ["the nodes did not agree after the token was created"]);
+    }
   }
 
   async stop(): Promise<void> {

@@ -8,7 +8,7 @@ const TAKE_BACK_EVERY = 11;
 
 export const keyAt = (at: number): string => `${KEY_PREFIX}${(at * 7) % KEYS}`;
 export const isDurable = (at: number): boolean => at % DURABLE_EVERY === 0;
-export const takesBack = (at: number): boolean => at % TAKE_BACK_EVERY === 0;
+export const usesReserve = (at: number): boolean => at % TAKE_BACK_EVERY === 0;
 
 /** A written entry. `at` is the number of the write; it is undefined for a deletion. */
 export interface Said {

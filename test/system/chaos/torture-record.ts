@@ -1,4 +1,4 @@
-import { isDurable, keyAt, type Line, type Said, takesBack } from "./torture-lines.ts";
+import { isDurable, keyAt, type Line, type Said, usesReserve } from "./torture-lines.ts";
 
 /** Results of all kills. */
 export interface TortureCounts {
@@ -94,7 +94,7 @@ export class TortureRecord {
   private holds(key: string, at: number, found: Said | undefined): boolean {
     if (found?.at !== undefined) return found.at >= at;
     for (let later = at; later <= this.tried; later++) {
-      if (keyAt(later) === key && takesBack(later)) return true;
+      if (keyAt(later) === key && usesReserve(later)) return true;
     }
     return false;
   }

@@ -16,7 +16,14 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import { openStore } from "#mesh/store/open";
 import { SIM_CREDENTIAL, simSign, simTrust } from "../../simulator/trust.ts";
-import { isDurable, KEY_PREFIX, keyAt, type Line, type Said, takesBack } from "./torture-lines.ts";
+import {
+  isDurable,
+  KEY_PREFIX,
+  keyAt,
+  type Line,
+  type Said,
+  usesReserve,
+} from "./torture-lines.ts";
 
 const [, , path = "", first = "1"] = process.argv;
 
@@ -86,7 +93,7 @@ node.onEntries((entries) => {
 node.begin();
 let at = Number(first);
 const next = () => {
-  const value = takesBack(at) ? undefined : utf8(String(at));
+  const value = usesReserve(at) ? undefined : utf8(String(at));
   const durability = isDurable(at) ? "durable" : "batched";
   say({ trying: at });
   const done = node.write(keyAt(at), value, durability);

@@ -1,10 +1,8 @@
 import { equalBytes } from "#base/bytes/bytes";
 import type { RecordCodec } from "#base/bytes/tlv";
-import { recoverySeed } from "#office/access/shared/recovery-key";
 import { answerRecord, greetingRecord } from "#trust/joining/join-messages";
-import { signPermit } from "#trust/members/credential";
+import { permitRecord, signPermit } from "#trust/members/credential";
 import { decodeJoinCode, encodeJoinCode } from "#trust/members/join-code";
-import { permitRecord } from "#trust/members/tables";
 import { type FuzzTarget, hold } from "./target.ts";
 import { CREDENTIAL, MEMBER, ROOT } from "./targets-wire.ts";
 
@@ -31,7 +29,7 @@ const joining: FuzzTarget = {
   },
 };
 
-/** Texts that people type: join codes and recovery keys. */
+/** Join codes, as people type them. */
 const codes: FuzzTarget = {
   name: "codes",
   form: "text",
@@ -42,7 +40,6 @@ const codes: FuzzTarget = {
     if (code.ok)
       hold(decodeJoinCode(encodeJoinCode(code.value)).ok, "encoding it again gives another code");
     else hold(!code.error.includes("\n"), "the error has two lines");
-    recoverySeed(text);
   },
 };
 

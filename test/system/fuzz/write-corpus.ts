@@ -7,7 +7,7 @@ import { encode } from "dns-packet";
 import { utf8 } from "#base/bytes/bytes";
 import { addressOf } from "#base/id";
 import { recordsOf } from "#mesh/discovery/records";
-import { createFrameCodec } from "#mesh/protocol/overlay/codec";
+import { createFrameCodec, WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import type { Message } from "#mesh/protocol/overlay/messages";
 import { IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import { encodeIncarnationStart } from "#mesh/protocol/replica/incarnation-start";
@@ -120,7 +120,7 @@ const named = Object.fromEntries(
 const of = (...types: readonly Message["type"][]) =>
   joined(types.map((type) => encoded[messages.findIndex((one) => one.type === type)] ?? HELLO));
 
-write("frame", { ...named, empty: "", "newer-type": Uint8Array.of(2, 99, 8, 1) });
+write("frame", { ...named, empty: "", "newer-type": Uint8Array.of(WIRE_VERSION, 99, 8, 1) });
 write("entry", Object.fromEntries(held.map(({ body }, at) => [`valid-${at}`, body])));
 write("incarnation-start", {
   valid: INCARNATION_START,

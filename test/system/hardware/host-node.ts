@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Change } from "#base/change";
 import type { DeviceSettings } from "#office/devices/schemas";
+import { Root } from "../../support/administrator.ts";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { type BoundProcess, endProcess, spawnBound } from "./bound-process.ts";
@@ -14,6 +15,7 @@ export class HostNode {
   log = "";
   private process: BoundProcess | undefined;
   private readonly office = new RealOffice();
+  private readonly root: Root;
 
   private constructor(
     private readonly folder: string,
@@ -33,6 +35,7 @@ export class HostNode {
     };
     writeFileSync(join(folder, "watercooler.yaml"), JSON.stringify(config));
     this.office.admit(config.data, ["desk", "desk"]);
+    this.root = new Root(config.data);
   }
 
   static async start(peer: number, work: string): Promise<HostNode> {
@@ -51,14 +54,14 @@ export class HostNode {
     return this.process?.pid;
   }
 
-  /** Sends changes to this node as an administrator. */
+  /** Sends changes to this node as root. */
   change(changes: readonly Change[]): Promise<void> {
-    return this.office.administrator.change(this.url, changes);
+    return this.root.change(this.url, changes);
   }
 
-  /** The settings of a device, as an administrator gets them from this node. */
+  /** The settings of a device, as root gets them from this node. */
   async settingsOf(id: string): Promise<DeviceSettings> {
-    const reply = await this.office.administrator.fetch(`${this.url}/v1/device-settings`);
+    const reply = await this.root.fetch(`${this.url}/v1/device-settings`);
     const all = (await reply.json()) as Record<string, DeviceSettings>;
     return all[id] ?? assert.fail(`no device ${id}`);
   }

@@ -101,7 +101,7 @@ test("two commands on a fresh Pi", { skip }, async (t) => {
     assert.match(await pi.shell("dpkg-query --status watercooler"), /half-installed/);
   });
 
-  await t.test("the third run repairs that, and prints the link for the owner", async () => {
+  await t.test("the third run repairs that, and prints the setup link", async () => {
     const screen = await terminal.run(INSTALL);
     console.log(screen.replace(/^/gm, "# "));
     assert.match(screen, /http:\/\/\S+\/#setup=\S+/);

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { becomeOwner } from "#api/client/access";
-import { removalChanges } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
-import { KeyHolder, OLIVIA } from "../../support/administrator.ts";
+import { OLIVIA } from "../../support/administrator.ts";
 import { devicesOf } from "../../support/devices.ts";
 import { freePort } from "../hardware/machine.ts";
 import { until } from "../hardware/watching.ts";
@@ -72,7 +70,7 @@ test("the package on a Pi", { skip }, async (t) => {
     assert.equal(await target(), value, "the acknowledged value");
   };
 
-  await t.test("the installer needs no Internet, and prints the link for the owner", async () => {
+  await t.test("the installer needs no Internet, and prints the setup link", async () => {
     const output = await pi.install(older);
     report("installed");
     const unit = await pi.unit();
@@ -84,10 +82,7 @@ test("the package on a Pi", { skip }, async (t) => {
     report("answers");
     const [, code] = /http:\/\/\S+\/#setup=(\S+)/.exec(output) ?? [];
     assert.ok(code, output);
-    const session = await new KeyHolder(OLIVIA.key).session(pi.url);
-    const send = async (method: string, path: string, body?: object) =>
-      JSON.parse((await pi.ask(method, path, body)) || "{}");
-    await becomeOwner({ ...session, send }, { name: OLIVIA.name, code });
+    await pi.ask("POST", "/v1/setup", { code, ...OLIVIA });
     assert.doesNotMatch(await pi.shell("watercooler status"), /#setup=/, "the link works once");
     assert.ok((await pi.attempt("bash -c '</dev/tcp/10.0.2.15/80'")).ok, "the page needs no port");
     assert.match(await pi.shell(`stat -c '%a %U:%G' ${CONFIG}`), /^640 root:watercooler/);
@@ -127,8 +122,7 @@ test("the package on a Pi", { skip }, async (t) => {
     await pi.write(CONFIG, `${file}\nnode: { room: lab }\nneighbours: { update_interval: 1s }\n`);
     await pi.shell("systemctl restart watercooler");
     await pi.answers();
-    const changes = devicesOf({ id, name: "virtual-pi" }, { sensors: SENSORS });
-    await pi.ask("POST", "/v1/changes", { changes });
+    await pi.change(devicesOf({ id, name: "virtual-pi" }, { sensors: SENSORS }));
     // Nobody has added the chip on I2C.
     const measures = async () => {
       const text = await pi.ask("GET", "/v1/readings");
@@ -139,7 +133,7 @@ test("the package on a Pi", { skip }, async (t) => {
     // It has no calibration here, so it would make the Pi's health fail.
     const all = JSON.parse(await pi.ask("GET", "/v1/devices")) as DeviceDocument[];
     const chip = all.find(({ adopted }) => !adopted) ?? assert.fail();
-    await pi.ask("POST", "/v1/changes", { changes: removalChanges(chip.id) });
+    await pi.ask("DELETE", `/v1/devices/${chip.id}`);
     const reading = { sensor: "box", kind: "light", value: 120 };
     await pi.ask("POST", "/v1/readings", reading);
     await pi.ask("PUT", "/v1/targets/lab/temperature?create=yes", { value: 20 });

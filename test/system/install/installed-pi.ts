@@ -1,4 +1,6 @@
+import type { Change } from "#base/change";
 import type { HealthDocument, SelfDocument } from "#office/status/schemas";
+import { requestChanges } from "../../support/change-requests.ts";
 import type { Outcome } from "../hardware/guest/orders.ts";
 import { Machine, type MachineFiles } from "../hardware/machine.ts";
 import { get, until } from "../hardware/watching.ts";
@@ -75,6 +77,11 @@ export class InstalledPi {
   ask(method: string, path: string, body?: object): Promise<string> {
     const content = body === undefined ? {} : { body: JSON.stringify(body) };
     return this.machine.order({ do: "request", method, url: `${API}${path}`, ...content });
+  }
+
+  /** Sends the requests that make these changes. Throws if one is refused. */
+  change(changes: readonly Change[]): Promise<void> {
+    return requestChanges(changes, (method, path, body) => this.ask(method, path, body as object));
   }
 
   /** Runs install.sh as root, in a folder that has the script and this package. */

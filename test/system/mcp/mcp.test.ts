@@ -5,7 +5,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
-import { newKey } from "#api/client/keys";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
@@ -41,13 +40,10 @@ test("MCP", { skip }, async (context) => {
   });
   await pi.up();
   await until("it takes a reading", async () => (await pi.push("box", 19.5)) === 202);
-  const links = { use: newKey(), view: newKey() };
-  await office.change(
-    Object.entries(links).map(([role, { id }]) => ({
-      key: `link/${id}`,
-      value: { name: role, role, endsMs: null },
-    })),
-  );
+  const tokens = {
+    use: await pi.createToken({ name: "use", role: "use" }),
+    view: await pi.createToken({ name: "view", role: "view" }),
+  };
   const servers = {
     http: (secret: string) => ({
       url: `${pi.api}/mcp?write=yes`,
@@ -55,7 +51,7 @@ test("MCP", { skip }, async (context) => {
     }),
     stdio: (secret: string) => ({
       command: [process.execPath, PROGRAM, "mcp", "--write"],
-      env: { HOME: office.folder, WATERCOOLER_NODE: pi.api, WATERCOOLER_LINK: secret },
+      env: { HOME: office.folder, WATERCOOLER_NODE: pi.api, WATERCOOLER_TOKEN: secret },
     }),
   };
   const call = async (job: object): Promise<Called> => {
@@ -87,14 +83,14 @@ test("MCP", { skip }, async (context) => {
         };
         const calls = Object.entries(all).map(([name, [input]]) => [name, input]);
 
-        const log = await pi.text("/v1/log");
-        const refused = await call({ ...server(links.view.secret), mode, calls });
+        const log = await pi.text("/v1/audit-log");
+        const refused = await call({ ...server(tokens.view.token), mode, calls });
         const failed = refused.tools.filter((name) => refused.results[name]?.isError);
         assert.deepEqual(failed, ["set_target", "switch_output"], JSON.stringify(refused));
-        assert.equal(await pi.text("/v1/log"), log);
+        assert.equal(await pi.text("/v1/audit-log"), log);
 
         const { version, tools, results } = await call({
-          ...server(links.use.secret),
+          ...server(tokens.use.token),
           mode,
           calls,
         });

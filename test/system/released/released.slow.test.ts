@@ -5,8 +5,8 @@ import { join } from "node:path";
 import test from "node:test";
 import { HOUR_MS } from "#base/time/time";
 import type { HistoryDocument } from "#office/history/schemas";
-import { folder, run } from "../../support/cli-harness.ts";
-import { HOUR_START_MS, OWNER, RELEASES, savedPi } from "./saved-pi.ts";
+import { folder } from "../../support/cli-harness.ts";
+import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
 
 /** Git keeps no permissions. */
 function copyPrivately(from: string, to: string): void {
@@ -32,9 +32,9 @@ for (const version of readdirSync(RELEASES)) {
     const { points = [] } = (await pi.get<HistoryDocument>(chart)) ?? {};
     assert.deepEqual([...new Set(points.map(([, value]) => value))], [19.5, 20.5]);
 
-    // The owner's password still signs, and her link is still there.
-    const args = ["access", "remove", "Wall", "--node", pi.api ?? ""];
-    const removal = await run(args, OWNER);
+    // The password still works, and the API token is still there.
+    await pi.send("POST", "/v1/sessions", ADMINISTRATOR);
+    const removal = await pi.cli("token", "revoke", "Wall");
     assert.equal(removal.code, 0, removal.stderr);
     assert.doesNotMatch(pi.log, /^\S+ (warn|error)/m);
   });

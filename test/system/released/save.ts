@@ -1,4 +1,4 @@
-// "npm run tool -- save-data": sets up a small office as its owner would, and keeps its data folder
+// "npm run tool -- save-data": sets up a small office as a user would, and keeps its data folder
 // under the version in package.json. Every later version must open it.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -6,29 +6,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import type { SegmentDocument } from "#office/history/schemas";
-import { Cli } from "../../support/cli-harness.ts";
 import type { NodeProcess } from "../../support/node-process.ts";
 import { until } from "../../support/until.ts";
-import { HOUR_START_MS, OWNER, RELEASES, savedPi } from "./saved-pi.ts";
+import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
 
 const COMMANDS = [
-  "access add Wall --role view --expires never",
+  "token create Wall --role view",
   "device add push --name Box --room lab",
   "people add Ana 3c:22:fb:01:02:03",
   "settings set presence.away_after 20min",
   "target lab 21.5",
 ];
 
-async function command(pi: NodeProcess, words: string, env: Record<string, string>): Promise<void> {
-  const cli = new Cli([...words.split(" "), "--node", pi.api ?? "", "--data", pi.plan.data], env);
-  cli.child.stdin?.end(`${OWNER.WATERCOOLER_PASSWORD}\n`);
-  const { code, stderr } = await cli.ended;
-  assert.equal(code, 0, `${words}: ${stderr}`);
-}
-
 async function setUp(pi: NodeProcess): Promise<void> {
-  await command(pi, "access add Ana --role administrator --password", {});
-  for (const words of COMMANDS) await command(pi, words, OWNER);
+  await pi.send("POST", "/v1/administrators", ADMINISTRATOR);
+  for (const words of COMMANDS) {
+    const { code, stderr } = await pi.cli(...words.split(" "));
+    assert.equal(code, 0, `${words}: ${stderr}`);
+  }
+
   await until("the Pi takes a reading", async () => (await pi.push("box", 19.5)) === 202);
 }
 

@@ -5,11 +5,7 @@ import { inRepository } from "../../support/repository.ts";
 /** The folder with one data folder for each release. */
 export const RELEASES = inRepository("test/system/released/fixtures");
 
-/** The variables with which the commands sign as the owner. */
-export const OWNER = {
-  WATERCOOLER_NAME: "Ana",
-  WATERCOOLER_PASSWORD: "walnut lantern orbit meadow tariff juggle",
-};
+export const ADMINISTRATOR = { name: "Ana", password: "walnut lantern orbit" };
 
 /** The Pi measured in the hour that begins here. The test's clock stays near it for ever. */
 export const HOUR_START_MS = Date.parse("2026-12-29T04:00:00Z");

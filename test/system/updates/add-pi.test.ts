@@ -1,12 +1,12 @@
 // An office without releases: Pis take the package from each other.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { packageLine } from "#trust/members/changes";
+import { packageLine } from "#trust/members/shared/install-line";
 import { type Container, FILES } from "./container.ts";
 import {
+  Administrator,
   freshPi,
   KEPT_PACKAGES,
-  OfficeOwner,
   paste,
   selfOf,
   untilAllRun,
@@ -26,8 +26,8 @@ test("Pis take the package from a running one", async (t) => {
   const first = await freshPi(t, "lab-pi");
   const second = await freshPi(t, "kitchen-pi");
   await installFile(first, OLDER);
-  const owner = await OfficeOwner.of(first);
-  const line = packageLine(await owner.installer(first), await owner.joinCode(first));
+  const olivia = await Administrator.of(first);
+  const line = packageLine(await olivia.installer(first), await olivia.joinCode(first));
 
   await t.test("a file that does not have the line's hash installs nothing", async () => {
     const lying = 'while [ "$1" != -fo ]; do shift; done; echo other >"$2"';
@@ -48,7 +48,7 @@ test("Pis take the package from a running one", async (t) => {
   });
 
   await t.test("the second Pi can pass the same file on", async () => {
-    const [own, taken] = await Promise.all([owner.installer(first), owner.installer(second)]);
+    const [own, taken] = await Promise.all([olivia.installer(first), olivia.installer(second)]);
     assert.deepEqual(taken.file, { ...own.file, origin: second.url });
   });
 
@@ -56,7 +56,7 @@ test("Pis take the package from a running one", async (t) => {
     const { id } = (await selfOf(second)) ?? assert.fail();
     await installFile(first, NEWER);
 
-    await paste(second, packageLine(await owner.installer(first)));
+    await paste(second, packageLine(await olivia.installer(first)));
     await untilAllRun([first, second], NEWER);
     assert.equal((await selfOf(second))?.id, id);
     assert.equal(

@@ -3,11 +3,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { updateChange } from "#office/updates/changes";
 import type { UpdatesDocument } from "#office/updates/schemas";
-import { releaseLine } from "#trust/members/changes";
+import { releaseLine } from "#trust/members/shared/install-line";
 import { startReleases } from "./container.ts";
-import { freshPi, OfficeOwner, paste, untilAllRun } from "./installed-office.ts";
+import { Administrator, freshPi, paste, untilAllRun } from "./installed-office.ts";
 import { atStart, type PackageChange, removePageFiles } from "./releases.ts";
 import { setTrial, statusOf, waitFor } from "./updated-pi.ts";
 
@@ -36,17 +35,17 @@ test("builds without a page go back, and a good one follows", async (t) => {
   const hall = await freshPi(t, "hall-pi");
   for (const pi of [lab, hall]) await setTrial(pi, TRIAL_S);
   await paste(lab, `curl -fsSL ${releases.url}/install.sh | sudo sh`);
-  const owner = await OfficeOwner.of(lab);
-  await paste(hall, releaseLine(await owner.installer(lab), await owner.joinCode(lab)));
+  const olivia = await Administrator.of(lab);
+  await paste(hall, releaseLine(await olivia.installer(lab), await olivia.joinCode(lab)));
   await untilAllRun([lab, hall], "1.1");
-  await owner.change(lab.url, [{ key: "setting/access.visitors", value: { value: "none" } }]);
+  await olivia.ask(lab, "PATCH", "/v1/settings", { access: { visitors: "none" } });
 
   const rollOut = async (version: string, change?: PackageChange) => {
     const file = await releases.variant(version, change);
     await releases.publish(file);
-    await owner.change(lab.url, [updateChange(version, "tap")]);
+    await olivia.startUpdate(lab, version);
     return waitFor(lab, `the end of the rollout of ${version}`, async () => {
-      const now = await owner
+      const now = await olivia
         .ask<UpdatesDocument>(lab, "GET", "/v1/updates")
         .catch(() => undefined);
       return now?.version === version && now.state !== "running" && now.pis;

@@ -4,13 +4,12 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { HistoryDocument } from "#office/history/schemas";
-import { updateChange } from "#office/updates/changes";
 import type { UpdatesDocument } from "#office/updates/schemas";
-import { releaseLine } from "#trust/members/changes";
+import { releaseLine } from "#trust/members/shared/install-line";
 import { until } from "../../support/until.ts";
 import { get } from "../hardware/watching.ts";
 import { type Container, startReleases } from "./container.ts";
-import { freshPi, OfficeOwner, paste, selfOf, untilAllRun } from "./installed-office.ts";
+import { Administrator, freshPi, paste, selfOf, untilAllRun } from "./installed-office.ts";
 import { STATE, setTrial, statusOf, waitFor } from "./updated-pi.ts";
 
 const FORMER_PACKAGE = process.env.FORMER_PACKAGE ?? "";
@@ -19,18 +18,17 @@ const skip = FORMER === "" && "set FORMER_PACKAGE to the amd64 package of the re
 const { version: OURS } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
 const TRIAL_S = 30;
 
-const LISTS = ["people", "devices", "links", "nodes"];
+const LISTS = ["people", "devices", "tokens", "nodes"];
 /** People have set these fields. The others change with time, or with the version. */
 const FIELDS = [
   "id",
-  "key",
   "name",
   "person",
   "room",
   "platform",
   "role",
-  "ends",
-  "by",
+  "expires_at",
+  "created_by",
   "devices",
   "mac",
 ];
@@ -41,14 +39,14 @@ class OfficeData {
   private readonly readings: number[] = [];
   private expected: unknown;
 
-  constructor(private readonly owner: OfficeOwner) {}
+  constructor(private readonly olivia: Administrator) {}
 
   async setUp(pi: Container): Promise<void> {
     await this.command(pi, "device add push --name Box --room lab");
     await this.command(pi, "settings set presence.away_after 20min");
     await this.command(pi, "target lab temperature 21.5 --create");
-    const link = await this.command(pi, "access add Sender --role push --json 2>/dev/null");
-    this.secret = JSON.parse(link).secret;
+    const created = await this.command(pi, "token create Sender --role push --json 2>/dev/null");
+    this.secret = JSON.parse(created).token;
 
     await this.push(pi, 19.5);
     await this.addPerson(pi, "Ana", "3c:22:fb:01:02:03");
@@ -60,7 +58,7 @@ class OfficeData {
     assert.match(JSON.stringify(this.expected), new RegExp(`${name}.*Box.*Sender`));
   }
 
-  /** Sends a reading with the link that the former release has made. */
+  /** Sends a reading with the API token that the former release created. */
   async push(pi: Container, value: number): Promise<void> {
     const headers = { authorization: `Bearer ${this.secret}`, "content-type": "application/json" };
     const body = JSON.stringify({ sensor: "box", kind: "temperature", value });
@@ -90,12 +88,12 @@ class OfficeData {
   }
 
   private command(pi: Container, words: string): Promise<string> {
-    return pi.shell(`WATERCOOLER_LINK=${this.owner.key.secret} watercooler ${words}`);
+    return pi.shell(`WATERCOOLER_TOKEN=${this.olivia.token} watercooler ${words}`);
   }
 
   private async read(pi: Container): Promise<unknown> {
     const lists = await Promise.all(
-      LISTS.map((name) => this.owner.ask<object[]>(pi, "GET", `/v1/${name}`)),
+      LISTS.map((name) => this.olivia.ask<object[]>(pi, "GET", `/v1/${name}`)),
     );
     return lists.map((rows) => rows.map((row) => JSON.stringify(row, FIELDS)).sort());
   }
@@ -115,11 +113,11 @@ test("an office of the release before updates, and loses nothing", { skip }, asy
   const pis = await Promise.all([freshPi(t, "lab-pi"), freshPi(t, "hall-pi")]);
   const [lab, hall] = pis;
   await paste(lab, `curl -fsSL ${site.url}/install.sh | sudo sh`);
-  const owner = await OfficeOwner.of(lab);
-  await paste(hall, releaseLine(await owner.installer(lab), await owner.joinCode(lab)));
+  const olivia = await Administrator.of(lab);
+  await paste(hall, releaseLine(await olivia.installer(lab), await olivia.joinCode(lab)));
   await untilAllRun(pis, FORMER);
 
-  const data = new OfficeData(owner);
+  const data = new OfficeData(olivia);
   await data.setUp(lab);
   await data.assertKept(hall);
   await data.assertHistory(hall);
@@ -127,11 +125,11 @@ test("an office of the release before updates, and loses nothing", { skip }, asy
   await site.publish(await site.variant(OURS));
   await lab.shell("systemctl restart watercooler-update.service");
   const updates = () =>
-    owner.ask<UpdatesDocument>(lab, "GET", "/v1/updates").catch(() => undefined);
+    olivia.ask<UpdatesDocument>(lab, "GET", "/v1/updates").catch(() => undefined);
   await waitFor(lab, "the offer on the page", async () => (await updates())?.available === OURS);
 
   await t.test("a Pi that goes back opens its data, also what this version wrote", async () => {
-    await owner.change(lab.url, [updateChange(OURS, "first")]);
+    await olivia.startUpdate(lab, OURS);
     const first = await waitFor(lab, "the first trial", () => piInTrial(pis));
     const other = first === lab ? hall : lab;
     await data.assertKept(first);
@@ -155,11 +153,11 @@ test("an office of the release before updates, and loses nothing", { skip }, asy
     await untilAllRun(pis, FORMER);
   });
 
-  await t.test("one tap updates both Pis, with people, devices, links and history", async () => {
+  await t.test("one tap updates both Pis, with people, devices, tokens and history", async () => {
     await data.push(lab, 20.5);
     for (const pi of pis) await setTrial(pi, TRIAL_S);
 
-    await owner.change(lab.url, [updateChange(OURS, "second")]);
+    await olivia.startUpdate(lab, OURS);
     await waitFor(lab, "the end of the rollout", async () =>
       (await updates())?.pis.every(({ version, state }) => version === OURS && state === "current"),
     );

@@ -1,18 +1,12 @@
 // The steps of an administrator with Pis in containers: on the page, and in a terminal.
+
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
-import { endAfter } from "#api/client/access";
-import { keyOfSeed } from "#api/client/keys";
-import { DAY_MS } from "#base/time/time";
-import { recoverySeed } from "#office/access/shared/recovery-key";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { SelfDocument } from "#office/status/schemas";
-import { ROOT_KEY_FILE } from "#trust/keys/root-key-file";
-import { newJoinCode } from "#trust/members/changes";
-import { SECRET_BYTES } from "#trust/members/join-code";
-import type { InstallerDocument } from "#trust/members/schemas";
-import { KeyHolder, OLIVIA } from "../../support/administrator.ts";
+import type { InstallerDocument, NewJoinCodeDocument } from "#trust/members/schemas";
+import { OLIVIA, TokenHolder } from "../../support/administrator.ts";
+import type { Method } from "../../support/change-requests.ts";
 import { until } from "../../support/until.ts";
 import { get } from "../hardware/watching.ts";
 import { Container, WAIT_MS_MAX } from "./container.ts";
@@ -52,21 +46,26 @@ export async function untilAllRun(pis: readonly Container[], version: string): P
   await until(`all Pis run ${version}`, holds, WAIT_MS_MAX);
 }
 
-/** The owner of an office. She sends the same requests as the page. */
-export class OfficeOwner extends KeyHolder {
-  /** Sets up the office that this Pi has just created. */
-  static async of(pi: Container): Promise<OfficeOwner> {
-    const seed = recoverySeed(await pi.shell(`cat /var/lib/watercooler/${ROOT_KEY_FILE}`));
-    assert.ok(seed.ok);
+/** An administrator who is signed in, and sends the same requests as the dashboard. */
+export class Administrator extends TokenHolder {
+  /** Sets up the office that this Pi has just created, with the link that root can read. */
+  static async of(pi: Container): Promise<Administrator> {
+    const status = await pi.shell("watercooler status");
+    const [, code] = /#setup=(\S+)/.exec(status) ?? assert.fail(status);
 
-    const value = { name: OLIVIA.name, key: OLIVIA.key.id };
-    await new KeyHolder(keyOfSeed(seed.value)).change(pi.url, [{ key: "owner", value }]);
-    return new OfficeOwner(OLIVIA.key);
+    const reply = await fetch(`${pi.url}/v1/setup`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ code, ...OLIVIA }),
+    });
+    const text = await reply.text();
+    assert.equal(reply.status, 201, text);
+    return new Administrator(JSON.parse(text).token);
   }
 
   /** Returns the answer's document. Throws if the Pi refuses, or does not answer. */
-  async ask<Document>(pi: Container, method: "GET" | "POST", path: string, body?: object) {
-    return (await (await this.session(pi.url)).send(method, path, body)) as Document;
+  ask<Document>(pi: Container, method: Method, path: string, body?: object): Promise<Document> {
+    return this.send(pi.url, method, path, body);
   }
 
   installer(pi: Container): Promise<InstallerDocument> {
@@ -74,11 +73,10 @@ export class OfficeOwner extends KeyHolder {
   }
 
   async joinCode(pi: Container): Promise<string> {
-    const session = await this.session(pi.url);
-    const limits = { office: session.office, uses: 1, endsMs: await endAfter(session, DAY_MS) };
-    const { code, change } = newJoinCode(limits, randomBytes(SECRET_BYTES));
+    return (await this.ask<NewJoinCodeDocument>(pi, "POST", "/v1/join-codes", {})).code;
+  }
 
-    await this.change(pi.url, [change]);
-    return code;
+  async startUpdate(pi: Container, version: string): Promise<void> {
+    await this.ask(pi, "POST", "/v1/updates/rollout", { version });
   }
 }

@@ -3,18 +3,17 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { updateChange } from "#office/updates/changes";
 import type { UpdatesDocument } from "#office/updates/schemas";
-import { releaseLine } from "#trust/members/changes";
+import { releaseLine } from "#trust/members/shared/install-line";
 import { devicesOf } from "../../support/devices.ts";
 import { ServedPlug } from "../../support/stand-ins/plug-network.ts";
 import { StandInPlug } from "../../support/stand-ins/plugs.ts";
 import { until } from "../../support/until.ts";
 import { type Container, startReleases, TEST_ADDRESS, WAIT_MS_MAX } from "./container.ts";
 import {
+  Administrator,
   freshPi,
   KEPT_PACKAGES,
-  OfficeOwner,
   paste,
   selfOf,
   untilAllRun,
@@ -39,7 +38,7 @@ class HeatedRoom {
   private degC = DEGC.warm;
 
   constructor(
-    private readonly owner: OfficeOwner,
+    private readonly olivia: Administrator,
     private readonly measuring: Container,
   ) {}
 
@@ -48,7 +47,7 @@ class HeatedRoom {
     const bounds = { shortest_run: "0s", shortest_pause: "0s" };
     const heater = { name: "heater", kind: "heating", room, platform: "shelly", address };
     const thermometer = { name: "thermometer", platform: "push", room };
-    await this.owner.change(switching.url, [
+    await this.olivia.change(switching.url, [
       ...devicesOf((await selfOf(switching)) ?? assert.fail(), {
         outputs: [{ ...heater, ...bounds }],
       }),
@@ -65,7 +64,7 @@ class HeatedRoom {
   /** Like a real sender, it loses a value while its Pi is away. */
   measure(): void {
     const reading = { sensor: "thermometer", kind: "temperature", value: this.degC };
-    this.owner.ask(this.measuring, "POST", "/v1/readings", reading).catch(() => {});
+    this.olivia.ask(this.measuring, "POST", "/v1/readings", reading).catch(() => {});
   }
 
   /** Makes a warm room cold, or a cold one warm. Throws if the heater does not follow in time. */
@@ -91,15 +90,15 @@ test("one tap updates three Pis in waves, and a heater stays under control", asy
   }
 
   await paste(lab, `curl -fsSL ${releases.url}/install.sh | sudo sh`);
-  const owner = await OfficeOwner.of(lab);
+  const olivia = await Administrator.of(lab);
   const join = async (pi: Container) =>
-    paste(pi, releaseLine(await owner.installer(lab), await owner.joinCode(lab)));
+    paste(pi, releaseLine(await olivia.installer(lab), await olivia.joinCode(lab)));
   await Promise.all([hall, desk].map(join));
   await untilAllRun(pis, OLDER);
   const ids = () => Promise.all(pis.map(async (pi) => (await selfOf(pi))?.id));
   const idsBefore = await ids();
 
-  const room = new HeatedRoom(owner, hall);
+  const room = new HeatedRoom(olivia, hall);
   const served = await ServedPlug.start(room.plug, TEST_ADDRESS);
   t.after(() => served.stop());
   await room.setUp(lab, served.address);
@@ -109,11 +108,11 @@ test("one tap updates three Pis in waves, and a heater stays under control", asy
   // The daily timer would start this unit.
   await releases.publish(await releases.variant(NEWER));
   await lab.shell("systemctl restart watercooler-update.service");
-  const updates = () => owner.ask<UpdatesDocument>(lab, "GET", "/v1/updates");
+  const updates = () => olivia.ask<UpdatesDocument>(lab, "GET", "/v1/updates");
   await until("the page offers it", async () => (await updates()).available === NEWER, WAIT_MS_MAX);
   await room.turn(WAIT_MS_MAX);
 
-  await owner.change(lab.url, [updateChange(NEWER, "tap")]);
+  await olivia.startUpdate(lab, NEWER);
   const tappedMs = performance.now();
   const sinceTap = () => `${Math.round((performance.now() - tappedMs) / SECOND_MS)} s`;
 

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import type { Browser, Page } from "playwright-core";
 import type { ReportDocument } from "#office/report/schemas";
 import { screenshot } from "../../dashboard/chromium.ts";
-import { KEY_MS_MAX } from "../../dashboard/sign-in.ts";
 import { Cli, type Ended } from "../../support/cli-harness.ts";
-import { until } from "../../support/until.ts";
+import { until, WAIT_MS_MAX } from "../../support/until.ts";
 import type { Building } from "./building.ts";
 import type { Pi } from "./pi.ts";
 import { ZONE } from "./time.ts";
@@ -22,7 +21,7 @@ export class Reader {
   async open(pi: Pi, view = ""): Promise<Page> {
     const viewport = { width: 1_280, height: 860 };
     const page = await this.browser.newPage({ viewport, timezoneId: ZONE, locale: "en-GB" });
-    page.setDefaultTimeout(KEY_MS_MAX);
+    page.setDefaultTimeout(WAIT_MS_MAX);
     page.on("dialog", (question) => question.accept());
     await page.addInitScript(this.clockScript());
     await page.goto(`${pi.url}/${view}`);

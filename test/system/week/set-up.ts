@@ -1,16 +1,8 @@
-import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { confirmRecoveryKey, fetchRecoveryKey } from "#api/client/access";
-import { keyOfSeed } from "#api/client/keys";
-import { keyOfPassword } from "#api/client/passwords";
-import { DAY_MS } from "#base/time/time";
 import { phoneChange } from "#office/people/changes";
 import { modeChange } from "#office/thermostats/changes";
-import { keptRootSeed } from "#trust/keys/root-key-file";
-import { newJoinCode } from "#trust/members/changes";
-import { KeyHolder } from "../../support/administrator.ts";
+import type { NewJoinCodeDocument } from "#trust/members/schemas";
+import { Root } from "../../support/administrator.ts";
 import { devicesOf } from "../../support/devices.ts";
-import { officeChanges } from "../../support/office-changes.ts";
 import { type Building, MOTION_PIN } from "./building.ts";
 import { ZONE } from "./time.ts";
 
@@ -26,7 +18,7 @@ export const MOTION = {
   ...SELDOM,
 };
 
-/** On Sunday night, Nora installs four Pis and their devices, and prints the recovery key. */
+/** On Sunday night, Nora installs four Pis and their devices. */
 export async function setUp(building: Building) {
   const { time } = building;
   const hall = await building.addPi("hall-pi", "hall");
@@ -34,18 +26,17 @@ export async function setUp(building: Building) {
   const kitchen = await building.addPi("kitchen-pi", "kitchen");
   const meeting = await building.addPi("meeting-pi", "meeting");
   await hall.install("new");
-  const root = new KeyHolder(keyOfSeed(keptRootSeed(hall.data) ?? assert.fail("no office")));
-  const office = root.key.id;
-  const owner = new KeyHolder(await keyOfPassword({ office, name: "Nora", password: PASSWORD }));
-  await root.change(hall.url, [{ key: "owner", value: { name: "Nora", key: owner.key.id } }]);
-  const session = await owner.session(hall.url);
-  const paper = await fetchRecoveryKey(session);
-  await confirmRecoveryKey(session);
+  const nora = await new Root(hall.data).addAdministrator(hall.url, {
+    name: "Nora",
+    password: PASSWORD,
+  });
+  // A session would expire on the first day.
+  const admin = await nora.createToken(hall.url, { name: "Nora's laptop", role: "admin" });
 
   const joinCode = async (uses: number) => {
-    const wish = { office, uses, endsMs: time.nowMs + DAY_MS };
-    const { code, change } = newJoinCode(wish, randomBytes(16));
-    await owner.change(hall.url, [change]);
+    const { code } = await admin.send<NewJoinCodeDocument>(hall.url, "POST", "/v1/join-codes", {
+      uses,
+    });
     return `${code} ${hall.address}`;
   };
   const code = await joinCode(3);
@@ -64,15 +55,15 @@ export async function setUp(building: Building) {
     office: { time_zone: ZONE },
   };
   building.phones.push(PHONE);
-  await owner.change(hall.url, [
+  await admin.change(hall.url, [
     ...devicesOf(hall, { sensors: [THERMOMETER, atWindow] }),
     ...devicesOf(kitchen, { sensors: [THERMOMETER, atDoor] }),
     ...devicesOf(meeting, { sensors: [THERMOMETER, MOTION] }),
     ...devicesOf(lab, { sensors: [THERMOMETER, MOTION], outputs: [heater] }),
     phoneChange(PHONE, "Nora", "12345678"),
-    ...(await officeChanges(settings, (path) => session.send("GET", path))),
   ]);
+  await admin.send(hall.url, "PATCH", "/v1/settings", settings);
   await time.pass(1);
-  await owner.change(hall.url, [modeChange("lab", "heat")]);
-  return { hall, lab, kitchen, meeting, owner, paper, joinCode };
+  await admin.change(hall.url, [modeChange("lab", "heat")]);
+  return { hall, lab, kitchen, meeting, admin, joinCode };
 }

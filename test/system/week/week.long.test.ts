@@ -40,8 +40,8 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
   const browser = await launch();
   week.after(() => browser.close());
   const nora = new Reader(building, browser);
-  const { hall, kitchen, meeting, owner, paper, joinCode } = await setUp(building);
-  const asOwner = `--link=${owner.key.secret}`;
+  const { hall, kitchen, meeting, admin, joinCode } = await setUp(building);
+  const asAdmin = `--token=${admin.token}`;
   /** Checks the hours of this week without data. A value counts until two more are overdue. */
   const assertGap = ({ data }: { readonly data: number | null }, hours: number, margin = 1.5) =>
     assertNear(((1 - (data ?? 0)) * (time.nowMs - MONDAY_MS)) / HOUR_MS, hours, margin);
@@ -166,8 +166,8 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       const warning = `${pi.name}, which shows this page, has lost contact with many other Pis`;
       await nora.reads(pi, "", "2 of 4 Pis online", warning, "Sensor offline");
     }
-    await nora.runs(kitchen, ["target", "lab", "23", asOwner]);
-    await nora.runs(hall, ["rooms", "studio", "--rename", "Atelier", asOwner]);
+    await nora.runs(kitchen, ["target", "lab", "23", asAdmin]);
+    await nora.runs(hall, ["rooms", "studio", "--rename", "Atelier", asAdmin]);
 
     await time.skipTo("Thu 13:00");
     for (const pi of [kitchen, meeting]) pi.network = "office";
@@ -196,7 +196,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await nora.sees(page, /Last seen 1[01] h ago\./, onPage(LOST));
     await signIn(page, "Nora", PASSWORD);
     await removePi(page, "meeting-pi");
-    await nora.sees(page, "meeting-pi was removed. If it was stolen, change the passwords");
+    await nora.sees(page, "meeting-pi was removed.");
     await page.close();
     await time.pass(ALERT_MINUTES);
     const [solved, left = "", ...more] = building.messages.splice(0).sort().reverse();
@@ -225,7 +225,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await spare.install(await joinCode(1));
     await time.pass(1);
     const sensors = [THERMOMETER, MOTION];
-    await owner.change(hall.url, devicesOf({ id: spare.id, name: meeting.name }, { sensors }));
+    await admin.change(hall.url, devicesOf({ id: spare.id, name: meeting.name }, { sensors }));
     await time.pass(ALERT_MINUTES);
     assert.match(
       building.messages.splice(0).join(),
@@ -234,12 +234,12 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await nora.reads(spare, "", "4 of 4 Pis online", /Meeting Presence Free Temperature 2\d\.\d/);
   });
 
-  await week.test("Friday: Rui is new, and gets a link for the lab", async () => {
+  await week.test("Friday: Rui is new, and gets a share link for the lab", async () => {
     const phone = "3c:22:fb:00:00:02";
     building.phones.push(phone);
-    await nora.runs(hall, ["people", "add", "Rui", phone, asOwner]);
-    const words = ["access", "add", "Rui", "--role", "use", "--room", "lab", asOwner];
-    const [link] = /#link=\S+/.exec((await nora.runs(hall, words)).stdout) ?? [];
+    await nora.runs(hall, ["people", "add", "Rui", phone, asAdmin]);
+    const words = ["token", "create", "Rui", "--role", "use", "--room", "lab", asAdmin];
+    const [link] = /#token=\S+/.exec((await nora.runs(hall, words)).stdout) ?? [];
     await time.pass(2);
     const page = await nora.open(spare, link ?? assert.fail("no link"));
     await nora.sees(page, "2 people in", "Rui");
@@ -273,14 +273,17 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await page.locator(".account").getByRole("button", { name: "Sign in" }).click();
     await sendPassword(page, "Nora", "it was something like this");
     await nora.sees(page, "The name or the password is wrong.");
-    const words = ["recovery-key", "--owner", "Nora", "--json"];
-    const { password } = JSON.parse((await nora.runs(spare, words, `${paper}\n`)).stdout);
+    const password = "walnut lantern orbit meadow";
+    const words = ["admin", "password", "Nora", "--password-stdin", "--data", spare.data];
+    assert.equal((await nora.runs(spare, words, `${password}\n`)).code, 0);
+    await time.pass(0.2);
     await sendPassword(page, "Nora", password);
     await signedIn(page);
     // All that she had set stays, and the old password is worthless.
     await nora.sees(page, "Rui");
     await page.close();
-    await assert.rejects(owner.change(hall.url, devicesOf(hall, { sensors: [MOTION] })), /HTTP 40/);
+    const old = { name: "Nora", password: PASSWORD };
+    await assert.rejects(admin.send(hall.url, "POST", "/v1/sessions", old), /HTTP 401/);
     await time.pass(ALERT_MINUTES);
     await nora.reads(hall, "", "4 of 4 Pis online", "Atelier", "Meeting Presence");
     nora.isTold();

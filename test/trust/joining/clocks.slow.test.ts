@@ -27,8 +27,8 @@ test("a member in 2038 makes a valid join code, which only that member takes for
   // The command has its Pi's wrong clock too.
   const made = ahead.cli("pi", "add", "--expires", "1h", "--json");
   assert.equal(made.status, 0, made.stderr);
-  const { code, ends } = JSON.parse(made.stdout) as { code: string; ends: string };
-  assert.equal(Math.round((Date.parse(ends) - Date.now()) / HOUR_MS), 1);
+  const { code, expires_at } = JSON.parse(made.stdout) as { code: string; expires_at: string };
+  assert.equal(Math.round((Date.parse(expires_at) - Date.now()) / HOUR_MS), 1);
   const state = (host: Host) =>
     (JSON.parse(host.cli("pi", "list", "--codes", "--json").stdout) as JoinCodeDocument[])[0]
       ?.state;

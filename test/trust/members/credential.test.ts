@@ -1,137 +1,90 @@
-// A hacked member builds credentials by hand. Each has one wrong part.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { signChange } from "#api/client/changes";
-import { bytes, many, record } from "#base/bytes/tlv";
-import type { Signer } from "#base/change";
+import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
 import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
-import { encodeSigned, orderRecord } from "#mesh/tables/register-write";
+import { officeKey } from "#trust/keys/office-key";
 import {
   firstCredential,
+  isPermitFor,
   issueCredential,
   readCredential,
   signPermit,
 } from "#trust/members/credential";
-import { simHash, simSigner, simTrust } from "../../simulator/trust.ts";
-import { Site, simSigning } from "../../support/office-site.ts";
+import { Mesh } from "#trust/members/membership";
+import { openTrust } from "#trust/open-trust";
+import { identityOf } from "../trusted-office.ts";
 
-const ROOT = simSigner("recovery key");
-const OLIVIA = simSigner("Olivia");
-const BEA = simSigner("Bea");
-const THIEF = simSigner("thief");
-const CODE = simSigner("code");
-const FIRST = simSigner("first");
-const NEW = simSigner("new").id;
-const KEY = { ...(simTrust.signatures ?? assert.fail()), hash: simHash };
-const PERMIT = signPermit(ROOT.id, CODE, NEW, ["new"]);
-const USES = { uses: 1, endsMs: 1 };
-
-/** A credential whose three parts are left as bytes. */
-const parts = record({
-  chain: many(bytes(1, CREDENTIAL_BYTES_MAX), 99),
-  permit: bytes(2, CREDENTIAL_BYTES_MAX),
-  proof: many(bytes(3, CREDENTIAL_BYTES_MAX), 3),
-});
-
+const OFFICE = identityOf("office");
+const FIRST = identityOf("first");
+const STRANGER = identityOf("stranger");
+const NEW = identityOf("new").id;
+const KEY = officeKey(OFFICE.id);
 const admitter = {
-  office: ROOT.id,
+  office: OFFICE.id,
   signer: FIRST,
-  credential: firstCredential(ROOT, FIRST.id),
-  replica: new Site(1, "first").replica,
+  credential: firstCredential(OFFICE, FIRST.id),
 };
 
-function row(signer: Signer, key: string, value: unknown): Uint8Array {
-  const order = orderRecord.encode({ wallMs: 1, counter: 0, seen: [], below: 0 });
-  const ports = simSigning({ wallMs: () => 1 });
-  const signed = signChange(signer, ROOT.id, { key, value, after: 0, order }, ports);
-  return encodeSigned(signed) ?? assert.fail();
-}
-
-const code = (by: Signer) => row(by, `join-code/${CODE.id}`, USES);
-const owner = (by: Signer, { id }: Signer) => row(by, "owner", { name: "Owner", key: id });
-const list = (by: Signer, { id }: Signer) => row(by, "administrators", [{ name: "A", key: id }]);
-const posingAs = ({ id }: Signer): Signer => ({ id, sign: THIEF.sign });
-
-function partsOf(credential: Uint8Array | undefined) {
-  const decoded = parts.decode(credential ?? assert.fail("no credential"));
-  return decoded.ok ? decoded.value : assert.fail("malformed");
-}
-
-/** The maker of the code, if a credential with this proof is accepted. */
-function makerWith(proof: Uint8Array[], permit = PERMIT) {
-  const issued = partsOf(issueCredential(admitter, NEW, permit, 1));
-  return readCredential(parts.encode({ ...issued, proof }), KEY)?.maker.key;
-}
-
-test("a proof leads from a code to the recovery key, directly or through people", () => {
-  assert.equal(makerWith([code(ROOT)]), ROOT.id);
-  assert.equal(makerWith([code(OLIVIA), owner(ROOT, OLIVIA)]), OLIVIA.id);
-  assert.equal(makerWith([code(BEA), owner(ROOT, OLIVIA), list(OLIVIA, BEA)]), BEA.id);
-  assert.equal(makerWith([code(BEA), owner(ROOT, OLIVIA), list(ROOT, BEA)]), BEA.id);
+test("a credential names its holder, its chain, its rank and its names", () => {
+  const issued = issueCredential(admitter, NEW, ["new", "lab"], 2) ?? assert.fail();
+  const expected = { holder: NEW, chain: [FIRST.id, NEW], rank: 2, names: ["new", "lab"] };
+  assert.deepEqual(readCredential(issued, KEY), expected);
 });
 
-test("a proof with one forged, foreign or missing row admits nobody", () => {
-  const named = owner(ROOT, OLIVIA);
-  const forgeries = {
-    "no proof": [],
-    "no row": [Uint8Array.of(255)],
-    "a stranger's code": [code(THIEF), named, list(OLIVIA, BEA)],
-    "another code": [row(ROOT, `join-code/${THIEF.id}`, USES)],
-    "a deleted code": [row(ROOT, `join-code/${CODE.id}`, undefined)],
-    "an invalid code": [row(ROOT, `join-code/${CODE.id}`, { uses: 0 })],
-    "an owner who named herself": [code(THIEF), owner(THIEF, THIEF)],
-    "a list that its member signed": [code(THIEF), named, list(THIEF, THIEF)],
-    "a false signature of the code": [code(posingAs(ROOT))],
-    "a false signature of the owner": [code(THIEF), owner(posingAs(ROOT), THIEF)],
-    "a false signature of the list": [code(THIEF), named, list(posingAs(OLIVIA), THIEF)],
+test("a stranger gets in with no credential of their own, and with none that they overheard", () => {
+  const attempts = {
+    "another office": firstCredential(STRANGER, STRANGER.id),
+    "a false office key": firstCredential({ ...STRANGER, id: OFFICE.id }, STRANGER.id),
+    "a member's credential": admitter.credential,
+    "an extended one": issueCredential({ ...admitter, signer: STRANGER }, STRANGER.id, [], 2),
+    "an empty one": new Uint8Array(),
+    "a malformed one": Uint8Array.of(255),
   };
-  for (const [name, proof] of Object.entries(forgeries)) {
-    assert.equal(makerWith(proof), undefined, name);
+  for (const [name, credential] of Object.entries(attempts)) {
+    assert.ok(!new Mesh(KEY).admits(STRANGER.id, credential ?? assert.fail()), name);
   }
 });
 
-test("a permit counts only with its code's signature, for its Pi, its names and its office", () => {
+test("a permit counts only with its code's signature, for its Pi and its office", () => {
+  const code = identityOf("code");
+  assert.ok(isPermitFor(NEW, signPermit(OFFICE.id, code, NEW, []), KEY));
+
   for (const permit of [
-    signPermit(ROOT.id, posingAs(CODE), NEW, []),
-    signPermit(ROOT.id, posingAs(ROOT), NEW, []),
-    signPermit(ROOT.id, CODE, THIEF.id, []),
-    signPermit(THIEF.id, CODE, NEW, []),
-    { ...PERMIT, names: ["lab"] },
+    signPermit(OFFICE.id, { ...STRANGER, id: code.id }, NEW, []),
+    signPermit(OFFICE.id, code, STRANGER.id, []),
+    signPermit(STRANGER.id, code, NEW, []),
   ]) {
-    assert.equal(makerWith([code(ROOT)], permit), undefined);
+    assert.ok(!isPermitFor(NEW, permit, KEY));
   }
-});
-
-test("a credential that is malformed or has no admission is invalid", () => {
-  const noChain = parts.encode({ ...partsOf(admitter.credential), chain: [] });
-  const junk = Uint8Array.of(255);
-  assert.equal(readCredential(noChain, KEY), undefined);
-  assert.equal(readCredential(junk, KEY), undefined);
-  assert.equal(issueCredential({ ...admitter, credential: junk }, NEW, PERMIT, 1), undefined);
 });
 
 test("a Pi issues no credential that the others would refuse as too long", () => {
-  const own = partsOf(admitter.credential);
-  const names = [..."abcdefgh"].map((letter) => letter.repeat(64));
-  const permit = signPermit(ROOT.id, CODE, NEW, names);
-  const after = (admissions: number, replica = admitter.replica) => {
-    const chain = Array.from({ length: admissions }, () => own.chain).flat();
-    const credential = parts.encode({ ...own, chain });
-    return issueCredential({ ...admitter, credential, replica }, NEW, permit, 1);
-  };
-  assert.ok(after(31));
-  assert.equal(after(32), undefined);
+  const names = [..."abcdefghij"].map((letter) => letter.repeat(64));
+  let { credential } = admitter;
+  for (let length = 2; length <= 32; length++) {
+    const next = issueCredential({ ...admitter, credential }, FIRST.id, names, length);
+    credential = next ?? assert.fail();
+  }
 
-  const site = new Site(2, "many administrators");
-  const people = Array.from({ length: 20 }, () => ({ name: "ã".repeat(40), key: BEA.id }));
-  site.change({ key: "owner", value: { name: "Olivia", key: OLIVIA.id } }, 0);
-  site.change({ key: "administrators", value: people }, 0);
-  site.change({ key: `join-code/${CODE.id}`, value: USES }, 0, BEA);
-  assert.equal(partsOf(after(1, site.replica)).proof.length, 3);
-  assert.equal(after(31, site.replica)?.length, undefined);
+  assert.ok(credential.length <= CREDENTIAL_BYTES_MAX && readCredential(credential, KEY));
+  assert.equal(issueCredential({ ...admitter, credential }, NEW, [], 33), undefined);
+});
 
-  site.change({ key: `join-code/${CODE.id}`, value: USES }, 1, OLIVIA);
-  assert.equal(partsOf(after(1, site.replica)).proof.length, 2, "the owner needs no list");
-  site.change({ key: `join-code/${CODE.id}`, value: USES }, 2);
-  assert.equal(partsOf(after(1, site.replica)).proof.length, 1);
+test("an entry counts only with the signature of its Pi, for its office", () => {
+  const membership = { mesh: OFFICE.id, credential: admitter.credential, contacts: [] };
+  const own = openTrust(FIRST, membership);
+  const dot = { incarnation: 1, seq: 1 };
+  const stamp = { wallMs: 0, counter: 0 };
+  const entry = { origin: FIRST.id, key: "note", dot, stamp, value: Uint8Array.of(1) };
+  const body = createEntryCodec(new IdentityTable()).encode(entry);
+
+  const signers = [
+    own,
+    openTrust(STRANGER, membership),
+    openTrust(FIRST, { ...membership, mesh: STRANGER.id }),
+  ];
+  const verdicts = signers.map(({ identity }) =>
+    own.trust.verify({ ...entry, body, signature: identity.sign(body) }),
+  );
+  assert.deepEqual(verdicts, [true, false, false]);
 });

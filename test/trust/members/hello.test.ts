@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { nodeIdOfKey } from "#base/id";
-import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
+import { WIRE_VERSION, WIRE_VERSION_MIN } from "#mesh/protocol/overlay/codec";
 import { encodeHello, judgeHello } from "#trust/members/hello";
 
 const mesh = { id: nodeIdOfKey(new Uint8Array(32).fill(1)), admits: () => true };
@@ -15,5 +15,5 @@ function agreedWith(version: number): number | string {
 
 test("a member with the next wire version gets a link, one that is too old does not", () => {
   assert.equal(agreedWith(WIRE_VERSION + 1), WIRE_VERSION);
-  assert.equal(agreedWith(1), "bad-hello");
+  assert.equal(agreedWith(WIRE_VERSION_MIN - 1), "bad-hello");
 });

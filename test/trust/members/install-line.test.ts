@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { newKey } from "#api/client/keys";
-import { packageLine, releaseLine } from "#trust/members/changes";
+import { EXAMPLE_KEY } from "#feature/fields";
 import { installerDocument } from "#trust/members/installer";
+import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 
 const RELEASE = "https://example.com/watercooler";
 const FILE = { name: "watercooler_0.3.0+202612290512_arm64.deb", sha256: "a".repeat(64) };
 const FACTS = {
-  pi: newKey().id,
+  pi: EXAMPLE_KEY,
   aptSource: `Types: deb\nURIs: ${RELEASE}\n`,
   file: { ...FILE, path: "", length: 1 },
   urls: ["http://[fd00::7]:8080", "http://172.17.0.1:8080", "http://10.0.0.7:8080"],

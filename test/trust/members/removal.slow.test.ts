@@ -5,11 +5,11 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import { encodeIncarnationStart, INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { nodeTable } from "#office/nodes/tables";
-import { generateKeyPem, identityFromPem } from "#trust/keys/identity";
+import { newOfficeKey } from "#trust/keys/office-key";
 import { MeshMember } from "../../support/mesh-member.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
-import { agree, cli } from "../joining-nodes.ts";
+import { agree } from "../joining-nodes.ts";
 
 /** The time limit for each step on a busy machine. */
 const STEP_MS_MAX = 30_000;
@@ -18,11 +18,7 @@ const SAYS_EVERY_MS = 200;
 /** An incarnation that a real node would not begin with. */
 const INCARNATION = 2 ** 32 + 7;
 
-const root = (() => {
-  const made = identityFromPem(generateKeyPem());
-  assert.ok(made.ok);
-  return made.value;
-})();
+const root = newOfficeKey();
 
 /** A member that answers keep-alives, reopens its links and continues to write. */
 class PersistentMember {
@@ -111,8 +107,7 @@ test("a removed node that keeps connecting is refused by all others", async (t) 
     ((await b.get<NodeDocument[]>("/v1/nodes")) ?? []).some(({ name }) => name === "mole");
   await until("its entries arrive", known, STEP_MS_MAX);
 
-  const put = await cli(a, "pi", "remove", removed.id);
-  assert.equal(put.code, 0, put.stderr);
+  await a.send("DELETE", `/v1/members/${removed.id}`);
   const startMs = performance.now();
   const isOut = async () =>
     (await meshes()).every((one) => one?.links.every(({ id }) => id !== removed.id)) &&

@@ -1,47 +1,101 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { EXIT, ExitError } from "#base/exit";
+import { newSessionSchema } from "#office/access/schemas";
 import type { Cli } from "../../cli.ts";
-import { isOnPi, loginFile, type NodeApiOptions, type SavedLogin } from "../../connect.ts";
-import { keyOfLink, signIn } from "../../credentials.ts";
-import { apiCommand, type CommandFile } from "../../options.ts";
+import { ApiError, NodeClient } from "../../client.ts";
+import {
+  loginFile,
+  type NodeApiOptions,
+  parseToken,
+  type SavedLogin,
+  savedLogin,
+} from "../../connect.ts";
+import { localTime } from "../../format.ts";
+import { apiCommand, type CommandFile, described } from "../../options.ts";
+import { hasKeyboard, readLine } from "../../prompt.ts";
+import { PASSWORD_STDIN, type PasswordOptions, readPassword } from "./password.ts";
 
 export const commands = {
   login(command, run) {
-    apiCommand(command, { example: "watercooler login Ana --node watercooler.local" })
-      .argument("[name]", "an administrator; her password comes from the terminal or a pipe")
-      .option("--out", "delete the login from this computer")
+    const examples = [
+      "watercooler login Ana --node watercooler.local",
+      "watercooler login --token @token.txt --node watercooler.local",
+    ];
+    apiCommand(command, { example: examples.join("\n  ") })
+      .argument("[name]", "the name of an administrator")
+      .option(...PASSWORD_STDIN)
+      .option("--stay-signed-in", "stay signed in for 30 days instead of 12 hours")
       .action(run(login));
+  },
+  logout(command, run) {
+    described(command, { example: "watercooler logout" }).action(run(logout));
   },
 } satisfies CommandFile;
 
-/** Remembers the office and a key for later commands. A Pi never stores an administrator's key. */
-async function login(
-  cli: Cli,
-  given: string | undefined,
-  { out, link }: NodeApiOptions & { readonly out?: true },
-): Promise<void> {
+interface LoginOptions extends NodeApiOptions, PasswordOptions {
+  readonly staySignedIn?: true;
+}
+
+/** Saves a new session, or an API token, for later commands to the same address. */
+async function login(cli: Cli, name: string | undefined, options: LoginOptions): Promise<void> {
+  // An earlier session may have expired, and the Pi would refuse any request that carries it.
+  const anonymous = cli.api.withToken(undefined);
+  const { office } = await anonymous.access();
+  const token = options.token ? parseToken(options.token) : await signIn(anonymous, name, options);
+  const { you } = await cli.api.withToken(token).access();
+
+  const { base: node } = cli.api;
   const path = loginFile(cli);
-  if (out) {
-    rmSync(path, { force: true });
-    return cli.report({ name: null, stored: false }, "Signed out.\n");
-  }
-  const { api, env } = cli;
-  const office = await api.office();
-  const name = given ?? env.WATERCOOLER_NAME;
-  const key = link ? keyOfLink(link) : await signIn(office, name, env.WATERCOOLER_PASSWORD);
-  const { you } = await api.with(key).access();
-  const stored = you.kind === "link" || !isOnPi(cli, api.base);
-  const saved: SavedLogin = {
-    node: api.base,
-    office,
-    ...(you.kind === "administrator" && { name: you.name ?? "" }),
-    ...(stored && { secret: key.secret }),
-  };
+  const saved: SavedLogin = { node, office, token };
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  // The mode only applies to a new file.
   rmSync(path, { force: true });
   writeFileSync(path, `${JSON.stringify(saved)}\n`, { mode: 0o600 });
-  const kept = stored
-    ? `The key is in ${path}. To delete it: watercooler login --out`
-    : "A Pi stores no such key, as its card can be stolen. Commands will ask for the password.";
-  cli.report({ name: you.name, role: you.role, stored }, `Signed in as ${you.name}. ${kept}\n`);
+
+  const who = you.kind === "token" ? `with the API token "${you.name}"` : `as ${you.name}`;
+  const until = you.expires_at === null ? "" : `, until ${localTime(you.expires_at)}`;
+  cli.report(
+    { node, name: you.name, role: you.role, expires_at: you.expires_at },
+    `Signed in to ${node} ${who}${until}. To sign out, run "watercooler logout".\n`,
+  );
+}
+
+/** Asks for the name and the password, and returns the token of a new session. */
+async function signIn(api: NodeClient, given: string | undefined, options: LoginOptions) {
+  if (given === undefined && !hasKeyboard()) {
+    throw new ExitError(
+      EXIT.usage,
+      'Add your name, as in "watercooler login Ana", or use --token.',
+    );
+  }
+
+  const name = given ?? (await readLine("Name", "shown")).trim();
+  const password = await readPassword("Password", options);
+  const body = { name, password, stay_signed_in: options.staySignedIn };
+  return (await api.post("/v1/sessions", body, newSessionSchema)).token;
+}
+
+async function logout(cli: Cli): Promise<void> {
+  const saved = savedLogin(cli);
+  rmSync(loginFile(cli), { force: true });
+  if (saved === undefined) return cli.report({ node: null }, "You were not signed in.\n");
+
+  await endSession(cli, saved).catch((error: unknown) => {
+    if (!(error instanceof ExitError)) throw error;
+    // The Pi refuses a session that has already ended.
+    if (error instanceof ApiError && error.status === 401) return;
+    cli.stderr(`warning: The session stays valid until it expires, because: ${error.message}\n`);
+  });
+  cli.report({ node: saved.node }, `Signed out of ${saved.node}.\n`);
+}
+
+/** Ends a saved session on all Pis. An API token stays valid, because others may use it too. */
+async function endSession(cli: Cli, { node, office, token }: SavedLogin): Promise<void> {
+  const anonymous = new NodeClient(node, cli.signal);
+  if ((await anonymous.access()).office !== office) return;
+
+  const api = anonymous.withToken(token);
+  const { you } = await api.access();
+  if (you.kind === "administrator") await api.send("DELETE", "/v1/sessions/current");
 }

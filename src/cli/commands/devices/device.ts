@@ -1,23 +1,17 @@
-import * as v from "valibot";
-import { deviceToAdopt } from "#api/client/edits";
-import type { Change } from "#base/change";
 import { EXIT, ExitError } from "#base/exit";
 import { mappingOf, type Values, withValue } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
 import { findProblems } from "#config/check";
 import { parseText } from "#config/yaml-text";
 import { deviceSchema } from "#firmware-bridge/catalogue";
-import { deviceChange, newDeviceId, passwordChange, removalChanges } from "#office/devices/changes";
-import type { DeviceSettings } from "#office/devices/schemas";
-import { newRoomChanges } from "#office/rooms/changes";
-import { roomSchema } from "#office/rooms/schemas";
+import { deviceDetailsSchema } from "#office/devices/schemas";
+import { piName } from "#office/nodes/shared/pi-name";
 import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { roomTitles } from "../../room-names.ts";
-import { showChanges } from "../../signing.ts";
-import { deviceOf, devicesOf, named, piName, pisOf } from "./named.ts";
+import { deviceOf, named, pisOf, roomsInUse, settingsOf } from "./named.ts";
 import { calibrate, choose, chooseChannel, found, foundOf, show } from "./readings.ts";
 
 export const commands = {
@@ -75,75 +69,80 @@ async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): P
   const all = (await foundOf(cli)).map((one) => ({ ...one, name: one.id }));
   const { id, pi, settings, what, needs_password } = named(all, wanted, "new device");
   if (settings === null) throw new ExitError(EXIT.failed, `${id} can't be used yet: ${what}`);
-  const { value, builtOn } = await deviceToAdopt(await cli.api.session(), { id, pi, settings });
-  await save(cli, { id, settings: value, builtOn }, pairs, { password: needs_password, ...edits });
+
+  const former = (await settingsOf(cli))[id];
+  // A thermometer that was moved to another Pi keeps its id and its settings.
+  const isMoved = former?.platform === "w1" && former.id === settings.id;
+  if (former !== undefined && !isMoved) {
+    throw new ExitError(EXIT.failed, `A device with the id ${id} is already in use.`);
+  }
+
+  const before = { id, settings: { ...(former ?? settings), pi } };
+  await save(cli, before, pairs, { password: needs_password, ...edits });
 }
 
 async function add(cli: Cli, platform: string, pairs: string[], edits: Edits): Promise<void> {
   const { name = platform } = edits;
-  const taken = (await devicesOf(cli)).map(({ id }) => id);
   const { id: pi } = await cli.api.get("/v1/node", selfSchema);
-  await save(cli, { id: newDeviceId(name, taken), settings: { platform, name, pi } }, pairs, edits);
+  await save(cli, { settings: { platform, name, pi } }, pairs, edits);
 }
 
 async function set(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
-  // Settings such as bounds get a new version, so that no edit of an older value can displace them.
-  await save(cli, { ...(await deviceOf(cli, wanted)), isShown: pairs.length > 0 }, pairs, edits);
+  await save(cli, await deviceOf(cli, wanted), pairs, edits);
 }
 
 async function remove(cli: Cli, wanted: string): Promise<void> {
   const { id, name } = await deviceOf(cli, wanted);
-  await cli.api.change(removalChanges(id));
+  await cli.api.send("DELETE", `/v1/devices/${id}`);
   cli.report({ id, name }, `Removed "${name}". Its history stays.\n`);
 }
 
-interface Before extends Pick<Change, "builtOn" | "isShown"> {
-  readonly id: string;
-  readonly settings: Values;
-}
-
-/** Checks and stores a device with the changes from the command line. */
+/** Stores a device with the changes from the command line. Without an id, the Pi chooses one. */
 async function save(
   cli: Cli,
-  { id, settings: before, ...basis }: Before,
+  before: { readonly id?: string; readonly settings: Values },
   pairs: readonly string[],
   edits: Edits,
 ): Promise<void> {
   const pis = await pisOf(cli);
-  const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
-  const given = pairs.reduce(withPair, before);
-  const { name = given.name, pi = given.pi, room: text = given.room } = edits;
-  // The Pi says which room has a name, so it has no say in a room that stays.
-  const stays = text === undefined || text === before.room;
-  const place = stays ? undefined : roomKey(String(text));
-  const known = rooms.find((one) => one.room === place || roomKey(one.name) === place);
-  const settings = {
+  const given = pairs.reduce(withPair, before.settings);
+  const { name = given.name, pi = given.pi, room = given.room } = edits;
+  const body = {
     ...given,
     name,
-    pi: pi === before.pi ? pi : named(pis, String(pi), "Pi").id,
-    ...(place !== undefined && { room: known?.room ?? place }),
-  } as DeviceSettings;
-  const problems = findProblems(deviceSchema, structuredClone(settings));
-  const lines = problems.map(({ keys, message }) => `${keys.join(".")}: ${message}`);
-  if (lines.length > 0) throw new ExitError(EXIT.usage, lines.join("\n"));
-  // A room without values is not listed yet.
-  const isNewRoom = place && !known && !(await devicesOf(cli)).some(({ room }) => room === place);
-  const change = { ...basis, ...deviceChange(id, settings) };
-  const changes = [...(isNewRoom ? newRoomChanges(String(text)) : []), change];
-  showChanges(cli, changes);
-  if (edits.password) {
-    const password = cli.env.WATERCOOLER_DEVICE_PASSWORD ?? (await readLine(QUESTION, "hidden"));
-    changes.push(passwordChange(id, password || undefined));
-  }
-  await cli.api.change(changes);
-  const { room, warning } = named(await devicesOf(cli), id, "device");
-  const title = (await roomTitles(cli))(room);
-  const where = `on ${piName(pis, settings.pi)}, in ${isNewRoom ? "the new room " : ""}${title}`;
-  cli.report({ id, settings, warning }, `Saved "${name}" (${id}) ${where}.\n`);
+    pi: pi === before.settings.pi ? pi : named(pis, String(pi), "Pi").id,
+    ...(room !== undefined && { room: String(room) }),
+  };
+  checkSettings(body);
+
+  const rooms = await roomsInUse(cli);
+  const request = edits.password ? { ...body, password: await passwordOf(cli) } : body;
+  const answer = await (before.id === undefined
+    ? cli.api.send("POST", "/v1/devices", request)
+    : cli.api.send("PUT", `/v1/devices/${before.id}`, request));
+  const saved = cli.api.checked("/v1/devices", answer, deviceDetailsSchema);
+
+  const { id, settings, warning } = saved;
+  const title = (await roomTitles(cli))(saved.room);
+  const place = rooms.has(saved.room) ? title : `the new room ${title}`;
+  const text = `Saved "${name}" (${id}) on ${piName(pis, saved.pi)}, in ${place}.\n`;
+  cli.report({ id, settings, warning }, text);
   if (warning !== undefined) cli.stderr(`warning: ${warning}\n`);
 }
 
-const QUESTION = "Password of the device";
+/** Throws an ExitError with all mistakes at once, before anybody has to type a password. */
+function checkSettings(settings: Values): void {
+  const room = typeof settings.room === "string" && { room: roomKey(settings.room) };
+  const problems = findProblems(deviceSchema, structuredClone({ ...settings, ...room }));
+  const lines = problems.map(({ keys, message }) => `${keys.join(".")}: ${message}`);
+  if (lines.length > 0) throw new ExitError(EXIT.usage, lines.join("\n"));
+}
+
+/** An empty password gives null, which deletes the stored one. */
+async function passwordOf(cli: Cli): Promise<string | null> {
+  const given = cli.env.WATERCOOLER_DEVICE_PASSWORD;
+  return (given ?? (await readLine("Password of the device", "hidden"))) || null;
+}
 
 /** Applies `KEY=VALUE`. The value is YAML, and the key can be a path with dots. */
 function withPair(settings: Values, pair: string): Values {

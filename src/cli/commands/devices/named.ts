@@ -1,12 +1,12 @@
 import * as v from "valibot";
-import { deviceToEdit } from "#api/client/edits";
 import { EXIT, ExitError } from "#base/exit";
-import { nearest } from "#base/text/nearest";
+import { unknownName } from "#base/text/nearest";
 import { allDeviceSettingsSchema, deviceSchema } from "#office/devices/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
+import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 
-export interface Named {
+interface Named {
   readonly id: string;
   readonly name: string;
 }
@@ -25,37 +25,19 @@ export function named<T extends Named>(all: readonly T[], wanted: string, what: 
   const names = all.flatMap(({ id, name }) => [id, name.toLowerCase()]);
   throw new ExitError(
     EXIT.failed,
-    unknown(what, wanted, [...new Set(names.filter((one) => !one.startsWith("did:")))]),
+    unknownName(what, wanted, [...new Set(names.filter((one) => !one.startsWith("did:")))]),
   );
 }
 
-/** Says that a name is unknown, with a guess or with some of the known ones. */
-export function unknown(what: string, wanted: string, names: readonly string[]): string {
-  const near = nearest(wanted, names);
-  const some = `choose from ${names.slice(0, 10).join(", ")}${names.length > 10 ? ", ..." : ""}`;
-  const hint = near ? `did you mean "${near}"?` : names.length > 0 ? some : "there is none at all";
-  return `there is no ${what} "${wanted}": ${hint}`;
-}
-
-/** The device with this id or name, and its settings as an administrator has signed them. */
+/** The device with this id or name, and its settings. Only administrators may read them. */
 export async function deviceOf(cli: Cli, wanted: string) {
-  const { id, settings: listed } = await listedDevice(cli, wanted);
-  const { value: settings, builtOn } = await deviceToEdit(await cli.api.session(), id, listed);
-  // The Pi could have given the name to another device.
-  return named([{ id, name: settings.name, settings, builtOn }], wanted, "device");
-}
-
-async function listedDevice(cli: Cli, wanted: string) {
   const all = Object.entries(await settingsOf(cli));
-  return named(
-    all.map(([id, settings]) => ({ id, name: settings.name, settings })),
-    wanted,
-    "device",
-  );
+  const devices = all.map(([id, settings]) => ({ id, name: settings.name, settings }));
+  return named(devices, wanted, "device");
 }
 
-/** The name of a Pi. Its id, if it was removed or another one has that name too. */
-export function piName(pis: readonly Named[], id: string): string {
-  const name = pis.find((one) => one.id === id)?.name;
-  return name !== undefined && pis.every((one) => one.name !== name || one.id === id) ? name : id;
+/** The keys of all rooms, including those that are not listed yet because they have no values. */
+export async function roomsInUse(cli: Cli): Promise<ReadonlySet<string>> {
+  const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
+  return new Set([...rooms, ...(await devicesOf(cli))].map(({ room }) => room));
 }

@@ -8,17 +8,16 @@ import { type Degrees, differenceIn, toCelsius } from "#base/language/degrees";
 import { isKind, KINDS } from "#base/readings/kind";
 import { SECOND_MS } from "#base/time/time";
 import { outputSchema } from "#office/control/schemas";
-import { calibrated, deviceChange, withChannel } from "#office/devices/changes";
 import { type FoundDocument, foundSchema } from "#office/devices/schemas";
+import { calibrated, withChannel } from "#office/devices/shared/calibration";
 import { signalQuality } from "#office/devices/shared/signal";
-import { sensorChoice } from "#office/rooms/changes";
+import { piName } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { quantity, terminalFormats } from "../../format.ts";
 import { roomTitles } from "../../room-names.ts";
-import { showAndSign } from "../../signing.ts";
 import { stateText } from "../office/outputs.ts";
-import { deviceOf, devicesOf, named, piName, pisOf, settingsOf } from "./named.ts";
+import { deviceOf, devicesOf, named, pisOf, settingsOf } from "./named.ts";
 
 /** Time between two measurements. Sensors are read every 10 s by default. */
 const PAUSE_MS = 2 * SECOND_MS;
@@ -130,7 +129,7 @@ export async function calibrate(
   wanted: string,
   options: { readonly reference: string; readonly kind: string; readonly for: number },
 ): Promise<void> {
-  const { id, settings: old, builtOn } = await deviceOf(cli, wanted);
+  const { id, settings: old } = await deviceOf(cli, wanted);
   const degrees = await cli.degrees();
   const typed = typedReference(options, degrees);
   const other = typed !== undefined ? undefined : (await deviceOf(cli, options.reference)).id;
@@ -159,8 +158,9 @@ export async function calibrate(
   const shown = values.reduce((sum, value) => sum + value) / values.length;
   const reference = referenceSum / values.length;
   const settings = calibrated(old, channel, { shown, reference });
-  await showAndSign(cli, [{ ...deviceChange(id, settings), builtOn }]);
   const offset = settings.offsets?.[channel] ?? 0;
+  await cli.api.send("PATCH", `/v1/devices/${id}`, { offsets: { [channel]: offset } });
+
   const added = terminalFormats("LC_NUMERIC").number(offset * scale, 3);
   const shownText = quantity(shown, unit, degrees);
   const referenceText = quantity(reference, unit, degrees);
@@ -189,7 +189,7 @@ export async function chooseChannel(
   kind: string,
   text: string,
 ): Promise<void> {
-  const { id, name, settings, builtOn } = await deviceOf(cli, wanted);
+  const { id, name, settings } = await deviceOf(cli, wanted);
   const { channels = [] } = named(await devicesOf(cli), id, "device");
   const choice = channels.find((one) => one.kind === kind);
   if (choice === undefined) {
@@ -198,8 +198,9 @@ export async function chooseChannel(
 
   const names = choice.names.map((one) => ({ id: one, name: one }));
   const { id: used } = named(names, text, `${kind} channel`);
-  const change = { ...deviceChange(id, withChannel(settings, kind, used)), builtOn };
-  if (used !== choice.used) await showAndSign(cli, [change]);
+  if (used !== choice.used) {
+    await cli.api.send("PUT", `/v1/devices/${id}`, withChannel(settings, kind, used));
+  }
   cli.report({ id, kind, channel: used }, `"${name}" now takes its ${kind} from ${used}.\n`);
 }
 
@@ -210,13 +211,13 @@ export async function choose(
   channel: string,
   { clear }: { readonly clear?: true },
 ): Promise<void> {
-  const { id, name, settings, builtOn } = await deviceOf(cli, wanted);
+  const { id, name } = await deviceOf(cli, wanted);
   const reading = readingOf(await readingsOf(cli), id, channel);
   const { room, kind } = reading;
   const sensor = clear ? undefined : `${id}.${reading.channel}`.slice(0, -kind.length - 1);
-  // Only an adopted device can be chosen.
-  const adoption = { ...deviceChange(id, settings), builtOn };
-  await showAndSign(cli, [adoption, sensorChoice(room, kind, sensor)]);
+  const path = `/v1/chosen-sensors/${room}/${kind}`;
+  await (clear ? cli.api.send("DELETE", path) : cli.api.send("PUT", path, { sensor }));
+
   const title = (await roomTitles(cli))(room);
   const text = `The ${kind} of ${title} now comes from ${clear ? "all of its sensors" : name}.\n`;
   cli.report({ room, kind, sensor: sensor ?? null }, text);

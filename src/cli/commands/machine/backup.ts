@@ -93,6 +93,14 @@ async function restore(cli: Cli, file: string, options: RestoreArguments): Promi
   const { name, made_at: madeAt, before } = restored;
   const lines = [`Restored ${name} as of ${localTime(madeAt)} to ${restored.data}.`];
   if (before !== null) lines.push(`The former data is now in ${before}.`);
-  lines.push("Before you start this Pi, make sure that the original is off.");
+  lines.push(
+    "If this is the only copy of your office, its passwords, API tokens and join codes are back " +
+      "to how they were then. Change or revoke them again where needed.",
+  );
+  lines.push(
+    "Before you start this Pi, make sure that the original is off.",
+    "If no other Pi of the office is left, its passwords and API tokens are now those of the " +
+      "backup, including any that were changed or revoked later. Change or revoke them again.",
+  );
   cli.report(restored, `${lines.join("\n")}\n`);
 }

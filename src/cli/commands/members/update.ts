@@ -1,26 +1,18 @@
-import { randomBytes } from "node:crypto";
 import { EXIT, ExitError } from "#base/exit";
 import { shortId } from "#base/id";
 import { VERSION_PATTERN } from "#base/text/version";
 import { visibleText } from "#base/text/visible-text";
 import {
-  cancelChanges,
-  restartChange,
-  resumeChanges,
-  rolloutVersion,
-  updateChange,
-} from "#office/updates/changes";
-import {
   type PiUpdateDocument,
   type UpdatesDocument,
   updatesSchema,
 } from "#office/updates/schemas";
+import { rolloutVersion } from "#office/updates/shared/rollout-version";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";
-import { showAndSign } from "../../signing.ts";
 
-const ROUND_BYTES = 6;
+const ROLLOUT = "/v1/updates/rollout";
 
 /** Adds the actions for updates and restarts to the command `pi`. */
 export const defineUpdateActions: DefineCommand = (command, run) => {
@@ -92,7 +84,7 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
     throw new ExitError(EXIT.failed, 'no newer release is known: see "watercooler pi versions"');
   }
 
-  await showAndSign(cli, [updateChange(version, randomBytes(ROUND_BYTES).toString("hex"))]);
+  await cli.api.send("POST", ROLLOUT, { version });
   const text = `Updating to ${visibleText(version)}. "watercooler pi versions" shows how far.\n`;
   cli.report({ version }, text);
 }
@@ -111,7 +103,7 @@ async function resume(cli: Cli): Promise<void> {
   const skipped = updates.pis.filter(({ stops }) => stops).map(({ id, name }) => ({ id, name }));
   if (skipped.length === 0) throw new ExitError(EXIT.failed, "no update has stopped");
 
-  await showAndSign(cli, resumeChanges(updates));
+  await cli.api.send("POST", `${ROLLOUT}/resume`);
   const names = visibleText(skipped.map(({ name }) => name).join(", "));
   cli.report({ skipped }, `The update goes on without ${names}.\n`);
 }
@@ -122,7 +114,7 @@ async function cancel(cli: Cli): Promise<void> {
   const isOver = updates.pis.every(({ state }) => state === "current" || state === "no-source");
   if (version === null || isOver) throw new ExitError(EXIT.failed, "no update is running");
 
-  await showAndSign(cli, cancelChanges(updates, version));
+  await cli.api.send("DELETE", ROLLOUT);
   const text = `Cancelled the update to ${visibleText(version)}. Pis that have begun finish it.\n`;
   cli.report({ version }, text);
 }
@@ -135,11 +127,6 @@ async function restart(cli: Cli, wanted: string): Promise<void> {
     throw new ExitError(EXIT.failed, `${mistake} called "${wanted}": see "watercooler pi list"`);
   }
 
-  const change = restartChange(pi);
-  if (change === undefined) {
-    throw new ExitError(EXIT.failed, `${wanted} has no updater: run "sudo reboot" there`);
-  }
-
-  await showAndSign(cli, [change]);
+  await cli.api.send("POST", `/v1/nodes/${pi.id}/restart`);
   cli.report({ id: pi.id, name: pi.name }, `Ordered ${wanted} to restart.\n`);
 }

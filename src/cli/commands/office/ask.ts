@@ -1,9 +1,7 @@
 import { type AnswerDocument, answerSchema } from "#office/ask/schemas";
-import { turnChanges } from "#office/thermostats/changes";
 import type { Cli } from "../../cli.ts";
 import { terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { showAndSign } from "../../signing.ts";
 import { switchOutput } from "./outputs.ts";
 import { setTarget } from "./target.ts";
 import { showThermostat } from "./thermostat.ts";
@@ -33,8 +31,9 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
     if (wanted !== undefined)
       return switchOutput(cli, wanted.room, wanted.output, wanted.state, wanted);
     if (thermostat !== undefined) {
-      await showAndSign(cli, turnChanges(thermostat));
-      if (target === undefined) return showThermostat(cli, thermostat.room);
+      const { room, ...wish } = thermostat;
+      await cli.api.send("PATCH", `/v1/thermostats/${room}`, wish);
+      if (target === undefined) return showThermostat(cli, room);
     }
     if (target !== undefined) return setTarget(cli, target.room, target.kind, String(target.value));
   }

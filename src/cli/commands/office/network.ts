@@ -2,7 +2,6 @@ import { isIP } from "node:net";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { canonicalMac, parseMac } from "#base/mac";
-import { labelChange } from "#office/network/changes";
 import {
   foundNameText,
   type HostDocument,
@@ -14,7 +13,6 @@ import {
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import { showAndSign } from "../../signing.ts";
 import type { Cell } from "../../table.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -200,13 +198,13 @@ async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly
 
 async function giveName(cli: Cli, text: string, name: string): Promise<void> {
   const { mac, watched = false } = await oneHost(cli, text);
-  await showAndSign(cli, [labelChange(mac, { name, ...(watched && { watched }) })]);
+  await cli.api.send("PUT", `/v1/network/${mac}`, { name, ...(watched && { watched }) });
   cli.report({ mac, name, watched }, `${mac} is now called ${name}.\n`);
 }
 
 async function removeName(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await showAndSign(cli, [labelChange(mac)]);
+  await cli.api.send("DELETE", `/v1/network/${mac}`);
 
   const undo = `watercooler network name ${mac} ${forShell(name)}`;
   cli.report({ mac }, `${mac} has no name now, and is not watched. To name it again: ${undo}\n`);
@@ -214,12 +212,12 @@ async function removeName(cli: Cli, text: string): Promise<void> {
 
 async function watch(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await showAndSign(cli, [labelChange(mac, { name, watched: true })]);
+  await cli.api.send("PUT", `/v1/network/${mac}`, { name, watched: true });
   cli.report({ mac, name, watched: true }, `You get an alert when ${name} is gone.\n`);
 }
 
 async function unwatch(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await showAndSign(cli, [labelChange(mac, { name })]);
+  await cli.api.send("PUT", `/v1/network/${mac}`, { name });
   cli.report({ mac, name, watched: false }, `${name} is no longer watched.\n`);
 }

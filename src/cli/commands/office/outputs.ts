@@ -3,20 +3,18 @@ import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { parseDuration } from "#base/time/duration";
-import { outputPath, switchChange } from "#office/control/changes";
 import {
   type OutputDocument,
   outputSchema,
   type ReceiptDocument,
   receiptSchema,
-  switchableSchema,
 } from "#office/control/schemas";
+import { outputPath } from "#office/control/shared/output-path";
 import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { localTime, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
-import { shownKey } from "../../signing.ts";
 import type { Cell } from "../../table.ts";
 import { allThermostats, thermostatText } from "./thermostat.ts";
 import { tryRule, tryThermostat } from "./try-rule.ts";
@@ -94,16 +92,13 @@ export async function switchOutput(
   state: "on" | "off" | "auto",
   { for: span }: SwitchOptions,
 ): Promise<void> {
-  const forMs = span === undefined ? undefined : parseDuration(span);
-  if (span !== undefined && forMs === undefined) {
+  if (span !== undefined && parseDuration(span) === undefined) {
     throw new ExitError(EXIT.usage, "--for takes a duration such as 30min or 2h");
   }
+
   const path = outputPath(room, output);
-  const found = await cli.api.get(path, switchableSchema);
-  shownKey(cli, room, found.room);
-  shownKey(cli, output, found.output);
-  await cli.api.change([switchChange(found, { state, forMs })]);
-  const switched = await cli.api.get(path, outputSchema);
+  const answer = await cli.api.send("PUT", path, { state, for: span });
+  const switched = cli.api.checked(path, answer, outputSchema);
   if (cli.json) return cli.printJson(switched);
   const title = (await roomTitles(cli))(switched.room);
   cli.stdout(sentence(switched, await cli.degrees(), title));

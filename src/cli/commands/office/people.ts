@@ -1,21 +1,13 @@
-import { getRandomValues } from "node:crypto";
+import { randomInt } from "node:crypto";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { isPrivateMac, parseMac } from "#base/mac";
 import { personKey } from "#office/network/shared/person-name";
-import {
-  CODE_DIGITS,
-  codeOf,
-  phoneChange,
-  removalChanges,
-  renameChanges,
-} from "#office/people/changes";
-import { type PersonDocument, personSchema, registrationSchema } from "#office/people/schemas";
+import { type PersonDocument, personSchema } from "#office/people/schemas";
 import type { Cli } from "../../cli.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
-import { showAndSign, showChanges } from "../../signing.ts";
 import type { Cell } from "../../table.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
@@ -37,6 +29,10 @@ export const commands = {
 } satisfies CommandFile;
 
 const peopleSchema = v.array(personSchema);
+/** A registration has a code of this length, with which its owner can add further devices. */
+const CODE_DIGITS = 8;
+
+const pathOf = (person: string) => `/v1/people/${encodeURIComponent(person)}`;
 
 /** Prints who is in the office, and since when. */
 async function who(cli: Cli): Promise<void> {
@@ -84,8 +80,8 @@ function notes(person: PersonDocument): string {
 
 async function add(cli: Cli, name: string, mac: string): Promise<void> {
   const device = macOf(mac);
-  const code = codeOf(getRandomValues(new Uint32Array(CODE_DIGITS)));
-  await cli.api.change([phoneChange(device, name, code)]);
+  const code = Array.from({ length: CODE_DIGITS }, () => randomInt(10)).join("");
+  await cli.api.send("PUT", `${pathOf(name)}/devices/${device}?code=${code}`);
 
   const person = ownerOf(await cli.api.get("/v1/people", peopleSchema), device) ?? name;
   const note = isPrivateMac(device) ? PRIVATE_ADDRESS : "";
@@ -98,11 +94,7 @@ const PRIVATE_ADDRESS =
 
 async function rename(cli: Cli, person: string, name: string): Promise<void> {
   const found = await personCalled(cli, person);
-  const path = `/v1/people/${encodeURIComponent(found.person)}/devices`;
-  const devices = await cli.api.get(path, v.array(registrationSchema));
-  const withoutCodes = devices.map(({ mac }) => phoneChange(mac, name));
-  showChanges(cli, withoutCodes);
-  await cli.api.change(renameChanges(devices, name));
+  await cli.api.send("PUT", pathOf(found.person), { name });
 
   cli.report(
     { ...found, person: name },
@@ -127,7 +119,7 @@ function remove(cli: Cli, text: string): Promise<void> {
 
 async function removePerson(cli: Cli, name: string): Promise<void> {
   const { person, devices } = await personCalled(cli, name);
-  await showAndSign(cli, removalChanges(devices));
+  await cli.api.send("DELETE", pathOf(person));
 
   const macs = devices.map(({ mac }) => mac);
   const text = `Removed ${person} with ${macs.join(", ")}. All Pis forget the name.\n`;
@@ -140,7 +132,7 @@ async function removeDevice(cli: Cli, mac: string): Promise<void> {
     const message = `${mac} is not registered: "watercooler network" shows whose each device is`;
     throw new ExitError(EXIT.failed, message);
   }
-  await cli.api.change([phoneChange(mac)]);
+  await cli.api.send("DELETE", `${pathOf(person)}/devices/${mac}`);
   cli.report({ mac, person }, `Removed ${mac} of ${person}. All Pis forget whose it was.\n`);
 }
 

@@ -1,16 +1,11 @@
-import { roomAddition, roomDeletion, roomEdit } from "#api/client/edits";
-import { deletesLink } from "#api/client/out-of-contact";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
-import { calendarChange } from "#office/calendars/changes";
 import { feedCheckSchema } from "#office/calendars/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { Cli } from "../../cli.ts";
 import { ago, quantity, roomTitle } from "../../format.ts";
 import { readLine } from "../../prompt.ts";
-import { showAndSign, shownKey } from "../../signing.ts";
-import { confirmOutOfContact } from "../access/out-of-contact.ts";
 
 export interface RoomOptions {
   readonly add?: true;
@@ -30,29 +25,26 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
     if ((options.add ?? name ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
       throw new ExitError(EXIT.usage, "use --delete without other changes");
     }
-    const { room: deleted, changes } = await roomDeletion(await cli.api.session(), text);
-    if (deletesLink(changes)) await confirmOutOfContact(cli);
-    await showAndSign(cli, changes);
+    const { room: deleted } = await cli.api.get(path, roomSchema);
+    await cli.api.send("DELETE", path);
     return cli.report({ room: deleted }, `Deleted the room "${text}". Its history stays.\n`);
   }
   if (options.add) {
     const fields = { name: name ?? text, floor, building, bookable };
-    const addition = await roomAddition(await cli.api.session(), fields);
-    await cli.api.change(addition.changes);
-    return room(cli, addition.room, calendar ? { calendar } : {});
+    const added = await cli.api.post("/v1/rooms", fields, roomSchema);
+    return room(cli, added.room, calendar ? { calendar } : {});
   }
+
   if (calendar !== undefined) {
-    const key = shownKey(cli, text, (await cli.api.get(path, roomSchema)).room);
-    await cli.api.change([calendarChange(key, calendar ? await feedOf(cli) : undefined)]);
+    const calendarPath = `/v1/calendars/${(await cli.api.get(path, roomSchema)).room}`;
+    if (calendar) await cli.api.send("PUT", calendarPath, { address: await feedOf(cli) });
+    else await cli.api.send("DELETE", calendarPath);
   }
-  if ((name ?? floor ?? building ?? bookable) !== undefined) {
-    const known = await cli.api.get(path, roomSchema);
-    const fields = { name, floor, building, bookable };
-    await showAndSign(cli, [await roomEdit(await cli.api.session(), known, fields)]);
-    // Its old name may be gone.
-    return room(cli, known.room, {});
-  }
-  const document = await cli.api.raw(path);
+
+  const isChanged = (name ?? floor ?? building ?? bookable) !== undefined;
+  const document = isChanged
+    ? await cli.api.send("PATCH", path, { name, floor, building, bookable })
+    : await cli.api.raw(path);
   if (cli.json) return cli.printJson(document);
   const degrees = await cli.degrees();
   cli.stdout(describe(cli, cli.api.checked(path, document, roomSchema), degrees));

@@ -13,15 +13,7 @@ import { testResultSchema } from "#integrations/schemas";
 import { type SettingsDocument, settingsSchema } from "#office/settings/schemas";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import {
-  allSettings,
-  changeSettings,
-  editsOf,
-  exportOffice,
-  importOffice,
-  readOfficeFile,
-  refuse,
-} from "./office-file.ts";
+import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
 
 export const commands = {
   settings(command, run) {
@@ -47,18 +39,19 @@ export const commands = {
   },
 } satisfies CommandFile;
 
+const PATH = "/v1/settings";
+
+const allSettings = (cli: Cli) => cli.api.get(PATH, settingsSchema);
+
 async function show(cli: Cli, key?: string): Promise<void> {
-  const now = await cli.api.get("/v1/settings", settingsSchema);
+  const now = await allSettings(cli);
   return key === undefined ? cli.report(now, describe(now)) : showOne(cli, key, now);
 }
 
 /** The patch has only the person's changes, so that simultaneous changes by others stay. */
-async function change(cli: Cli, patch: Values, now: SettingsDocument): Promise<void> {
-  const changes = await editsOf(cli, now, patch);
-  if (changes.length === 0) return cli.report(now, "Nothing has changed.\n");
-  await changeSettings(cli, changes, now);
-  const next = await allSettings(cli);
-  cli.report(next, `All connected Pis use the new settings.\n\n${describe(next)}`);
+async function change(cli: Cli, patch: Values): Promise<void> {
+  const next = cli.api.checked(PATH, await cli.api.send("PATCH", PATH, patch), settingsSchema);
+  cli.report(next, `All connected Pis use these settings now.\n\n${describe(next)}`);
 }
 
 function showOne(cli: Cli, key: string, now: SettingsDocument): void {
@@ -85,7 +78,7 @@ async function set(cli: Cli, key: string, words: readonly string[]): Promise<voi
   // In YAML, a password could be a number, or end at a #. So could the name of a channel.
   const isText = SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
   const value = text === "null" ? null : isText ? text : parsed(key, text);
-  await change(cli, withValue({}, path, value), await allSettings(cli));
+  await change(cli, withValue({}, path, value));
 }
 
 async function test(cli: Cli, name: string): Promise<void> {
@@ -116,8 +109,9 @@ async function edit(cli: Cli): Promise<void> {
     const done = spawnSync("/bin/sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
     if (done.status !== 0) throw new ExitError(EXIT.failed, `${editor} failed: set $EDITOR`);
     const edited = await readOfficeFile(cli, file);
-    refuse(edited, edited.problems);
-    await change(cli, patchBetween(now.values, edited.values) ?? {}, now);
+    await change(cli, patchBetween(now.values, edited.values) ?? {}).catch((error) => {
+      throw withLineNumbers(edited, error);
+    });
   } catch (error) {
     cli.stderr(`Your text is still in ${file}\n`);
     throw error;

@@ -2,14 +2,12 @@ import { EXIT, ExitError } from "#base/exit";
 import { isRoomKind, ROOM_KINDS } from "#base/readings/kind";
 import { ok } from "#base/result";
 import { isRoomName, roomKey } from "#base/text/room-name";
-import { newRoomChanges, targetChange } from "#office/rooms/changes";
 import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
 import { targetValue } from "#office/rooms/shared/target-value";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { showChanges, shownKey } from "../../signing.ts";
 import {
   allThermostats,
   listThermostats,
@@ -66,17 +64,8 @@ async function target(
       throw new ExitError(EXIT.usage, `${kind} needs a value: see "watercooler target --help"`);
     }
     const now = await thermostatIn(cli, room);
-    const { temperature } = (await cli.api.get(`/v1/rooms/${now.room}`, roomSchema)).targets;
-    const today = temperature && !temperature.usual ? Number(temperature.value) : null;
-    const changes = setter(
-      { ...now, room: shownKey(cli, room, now.room) },
-      value,
-      today,
-      await cli.degrees(),
-    );
-    // The hours of the other days come from the Pi.
-    if (kind === "hours") showChanges(cli, changes);
-    await cli.api.change(changes);
+    const wish = setter(value, now, await cli.degrees());
+    await cli.api.send("PATCH", `/v1/thermostats/${now.room}`, wish);
     return showThermostat(cli, room);
   }
   if (value === undefined && !options.clear) {
@@ -109,13 +98,15 @@ export async function setTarget(
     if (create && isRoomName(text)) return undefined;
     throw new ExitError(EXIT.failed, `${error.message} (to create it, add --create)`);
   });
-  const room = shownKey(cli, text, known?.room ?? roomKey(text));
-  const before = known?.targets[kind]?.value ?? null;
-  const named = known === undefined ? newRoomChanges(text) : [];
-  if (value.value !== null || before !== null) {
-    const undo = known?.targets[kind]?.usual ? null : before;
-    await cli.api.change([...named, targetChange(room, kind, value.value, undo, before)]);
-  }
+
+  const room = known?.room ?? roomKey(text);
+  const targetPath = `/v1/targets/${encodeURIComponent(text)}/${kind}`;
+  if (value.value !== null) {
+    await cli.api.send("PUT", known ? targetPath : `${targetPath}?create=yes`, {
+      value: value.value,
+    });
+  } else if (known) await cli.api.send("DELETE", targetPath);
+
   const all = kind === "temperature" ? await allThermostats(cli) : [];
   const thermostat = all.find((one) => one.room === room);
   const note = thermostat
@@ -125,7 +116,7 @@ export async function setTarget(
     const cleared = `Cleared the ${kind} target for ${text}.\n`;
     return cli.report({ room, kind, value: null }, cleared + note);
   }
-  const stored = await cli.api.get(`/v1/targets/${room}/${kind}`, roomTargetSchema);
+  const stored = await cli.api.get(targetPath, roomTargetSchema);
   const shown = `Target for ${text}: ${kind} ${quantity(stored.value, stored.unit, degrees)}`;
   const usual = `To make it the usual one: watercooler target ${room} usual ${written}`;
   const lasts = thermostat ? `, until midnight. ${usual}` : "";

@@ -1,41 +1,29 @@
 import * as v from "valibot";
-import type { Change } from "#base/change";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
 import type { Degrees } from "#base/language/degrees";
 import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { targetValue } from "#office/rooms/shared/target-value";
-import * as changes from "#office/thermostats/changes";
-import { type ThermostatDocument, thermostatSchema } from "#office/thermostats/schemas";
+import {
+  type ThermostatDocument,
+  type ThermostatWish,
+  thermostatSchema,
+} from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import type { Cli } from "../../cli.ts";
 import { isAsThePiWrites, quantity, terminalFormats } from "../../format.ts";
 import { roomTitles } from "../../room-names.ts";
 
-/** `before` is a person's target for today, which undoing the change restores. */
-type Setter = (
-  now: ThermostatDocument,
-  text: string,
-  before: number | null,
-  degrees: Degrees,
-) => Change[];
+type Setter = (text: string, now: ThermostatDocument, degrees: Degrees) => ThermostatWish;
 
-/** The changes for each setting of a thermostat, from its value as a person writes it. */
+/** The request for each setting of a thermostat, from its value as a person writes it. */
 export const SETTERS: Readonly<Record<string, Setter>> = {
-  mode: ({ room }, text) => [changes.modeChange(room, oneOf(THERMOSTAT_MODES, text))],
-  usual: (now, text, before, degrees) =>
-    changes.shownUsualChanges(now, degC(text, degrees), before),
-  "usual-cooling": ({ room }, text, _before, degrees) => [
-    changes.usualCoolingChange(room, degC(text, degrees)),
-  ],
-  preset: ({ room }, text, before) => {
-    const preset = oneOf([...PRESETS, "schedule"], text);
-    return [changes.presetChange(room, preset === "schedule" ? undefined : preset, before)];
-  },
-  hours: ({ room, hours }, text) => [
-    changes.hoursChange(room, text === "office" ? undefined : withHours(hours, text)),
-  ],
+  mode: (text) => ({ mode: oneOf(THERMOSTAT_MODES, text) }),
+  usual: (text, _now, degrees) => ({ usual: degC(text, degrees) }),
+  "usual-cooling": (text, _now, degrees) => ({ usual_cooling: degC(text, degrees) }),
+  preset: (text) => ({ preset: oneOf([...PRESETS, "schedule"], text) }),
+  hours: (text, { hours }) => ({ hours: text === "office" ? null : withHours(hours, text) }),
 };
 
 function oneOf<const Word extends string>(words: readonly Word[], text: string): Word {

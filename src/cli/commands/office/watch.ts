@@ -70,7 +70,7 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
 /** Reads the messages of `/v1/live` until the connection ends. Returns the error, if any. */
 async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitError | undefined> {
   const { api, signal } = cli;
-  const authorization = await api.authorization("GET", "/v1/live");
+  const authorization = await api.authorization();
   const file = await api.rootSocket();
   const origin = file === undefined ? api.base.replace(/^http/, "ws") : `ws+unix:${file}:`;
   const { default: WebSocket } = await import("ws");

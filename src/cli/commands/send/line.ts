@@ -4,7 +4,7 @@ import { err, ok, type Result } from "#base/result";
 import { parseJson } from "#base/text/json";
 import { hashOf, roomKey } from "#base/text/room-name";
 import { explainIssue } from "#feature/schema-issue";
-import { DEVICE_ID_PATTERN } from "#office/devices/changes";
+import { DEVICE_ID_PATTERN } from "#office/devices/shared/device-id";
 import { pushSchema } from "#office/rooms/schemas";
 
 export type SentReading = v.InferOutput<typeof pushSchema>;
@@ -53,7 +53,7 @@ function checked(fields: Readonly<Record<string, unknown>>): Result<SentReading>
   return parsed.success ? ok(parsed.output) : err(explainIssue(parsed.issues[0]));
 }
 
-/** The id follows from the room alone, because a link that only sends can't look it up. */
+/** The id follows from the room alone, because a push token can't look it up. */
 function sensorOfRoom(room: string): string {
   const id = `script-${roomKey(room)}`;
   return DEVICE_ID_PATTERN.test(id) ? id : `script-${hashOf(id)}`;

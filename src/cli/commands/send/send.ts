@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { EXIT, ExitError } from "#base/exit";
 import { isKind, KIND_NAMES } from "#base/readings/kind";
+import { unknownName } from "#base/text/nearest";
 import type { Cli } from "../../cli.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
-import { unknown } from "../devices/named.ts";
 import { type GivenFields, parseValue } from "./line.ts";
 import { postReadings } from "./post.ts";
 import { ReadingStream } from "./stream.ts";
@@ -27,7 +27,7 @@ export const commands = {
 async function send(cli: Cli, words: readonly string[], options: GivenFields): Promise<number> {
   const [room, kind, value, unit = options.unit] = words;
   if (kind !== undefined && !isKind(kind)) {
-    throw new ExitError(EXIT.usage, unknown("kind", kind, KIND_NAMES));
+    throw new ExitError(EXIT.usage, unknownName("kind", kind, KIND_NAMES));
   }
 
   const given = { room, kind, unit, sensor: options.sensor };
@@ -44,7 +44,7 @@ async function send(cli: Cli, words: readonly string[], options: GivenFields): P
 async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
   if (hasKeyboard()) throw new ExitError(EXIT.usage, `pipe lines in, or give a value: ${EXAMPLE}`);
 
-  // A wrong address or password fails at once. Only a Pi that has answered is worth waiting for.
+  // A wrong address or token fails at once. Only a Pi that has answered is worth waiting for.
   await cli.api.access();
 
   const stream = new ReadingStream({

@@ -73,16 +73,11 @@ export function replacing(writes: readonly Replacing<unknown>[]): {
 /**
  * The writes that no other one replaced. There are several if some were made at the same time.
  *
- * A write names those that it replaces by their exact time, which nobody knows in advance. So a
- * node can't write a value that later writes do not replace, however high a version it chooses.
- * `mayReplace` can rule out that a write replaces another one.
+ * A write names those that it replaces by their exact time. So a node that has lost its data, and
+ * uses a version number again, does not make a write that counts as already replaced.
  */
-export function unreplaced<W extends Replacing<unknown>>(
-  writes: readonly W[],
-  mayReplace: (later: W, earlier: W) => boolean = () => true,
-): W[] {
-  const replaces = (later: W, earlier: W) =>
-    mayReplace(later, earlier) && (hasSeen(later, earlier) || outdates(later, earlier));
+export function unreplaced<W extends Replacing<unknown>>(writes: readonly W[]): W[] {
+  const replaces = (later: W, earlier: W) => hasSeen(later, earlier) || outdates(later, earlier);
   return writes.filter(
     (write) => !writes.some((other) => !isSameWrite(other, write) && replaces(other, write)),
   );

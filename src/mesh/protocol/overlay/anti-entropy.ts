@@ -3,7 +3,7 @@ import type { NodeId } from "#base/id";
 import { jittered, pick, type Random } from "#base/random";
 import type { Millis } from "#base/time/time";
 import type { Replica } from "../replica/replica.ts";
-import { deltasFor, isUnwanted, lacksFrom, type VectorRow, vectorOf } from "../replica/sync.ts";
+import { deltasFor, lacksFrom, type VectorRow, vectorOf } from "../replica/sync.ts";
 import type { OverlayEffect } from "./effects.ts";
 import type { OverlayParameters } from "./parameters.ts";
 import { ROWS_MAX } from "./parameters.ts";
@@ -138,7 +138,7 @@ export class AntiEntropy {
 
   /** Whether a peer has entries of this node that were lost here. */
   private lacksOwn(row: VectorRow | undefined): boolean {
-    if (row === undefined || isUnwanted(row)) return false;
+    if (row === undefined) return false;
     const isUnknown = this.replica.state(this.self)?.knows(row.position) === false;
     return isUnknown || lacksFrom(this.replica, new Map([[this.self, row]]));
   }

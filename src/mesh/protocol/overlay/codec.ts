@@ -47,9 +47,9 @@ import {
  * | shuffle-reply | 7 | | delta | 34 |
  * | ping, pong | 8, 9 | | history | 48 |
  */
-export const WIRE_VERSION = 2;
+export const WIRE_VERSION = 3;
 /** The oldest supported version. A release also speaks the version of the one before it. */
-export const WIRE_VERSION_MIN = 2;
+export const WIRE_VERSION_MIN = 3;
 
 const NUMBERS: Readonly<Record<MessageType, number>> = {
   join: 1,

@@ -28,7 +28,7 @@ const QUEUE_COST_MAX = BATCH_COST_MAX / 4;
 /** Queued bytes of one origin. Anti-entropy fetches the rest later. Four full frames. */
 const QUEUE_BYTES_MAX = 1024 * 1024;
 /**
- * The weight of all queued entries. Unknown and surplus origins have their own bound, so that they
+ * The weight of all queued entries. Unknown origins have their own bound, so that they
  * can't crowd out the members.
  */
 const QUEUED_WEIGHT_MAX = { members: 8 * 1024 * 1024, others: 2 * 1024 * 1024 };
@@ -132,15 +132,13 @@ export class EntryIntake {
     nowMs: Millis,
   ): readonly OverlayEffect[] {
     const { replica, self } = this.parts;
-    const { from, delta, frame } = received;
-    const broadcasts = received.broadcasts.filter(({ entry }) => !replica.hasNoRoomFor(entry));
+    const { from, delta, frame, broadcasts } = received;
     const hasQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
     const name = hasQueue ? origin : SHARED_QUEUE;
     const jobs = this.queues.get(name) ?? [];
     const bytes = broadcasts.reduce((sum, { entry }) => sum + bytesOf(entry), 0);
     const weight = weightOf(Math.max(1, broadcasts.length), bytes);
-    const isMember = replica.state(origin) !== undefined && !replica.capacity.isSurplus(origin);
-    const pool = isMember ? "members" : "others";
+    const pool = replica.state(origin) === undefined ? "others" : "members";
     const results = { hasChanges: false, isIncomplete: false };
     const job: Job = { from, delta, frame, broadcasts, bytes, weight, pool, next: 0, ...results };
     if (origin === self) return this.processAll(job, nowMs);

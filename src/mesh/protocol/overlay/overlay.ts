@@ -52,16 +52,14 @@ export class Overlay {
 
   constructor(private readonly options: OverlayOptions) {
     const { self, addresses, replica, parameters, random } = options;
-    const isUnheard = (id: NodeId) => replica.state(id) === undefined && !replica.refuses(id);
+    const isUnheard = (id: NodeId) => replica.state(id) === undefined && !replica.isRetired(id);
     this.membership = new Hyparview(self, addresses, parameters, random, isUnheard);
     this.tree = new Plumtree(
       parameters,
       {
-        // Entries of a dropped origin, or of one over its budget, count as known, so that nobody
-        // requests them.
+        // Entries of an origin over its budget count as known, so that nobody requests them.
         knows: (origin, dot) =>
           replica.state(origin)?.knows(dot) === true ||
-          replica.capacity.dropped.has(origin) ||
           this.intake.budgets.isThrottled(origin, this.nowMs),
         isQueued: (origin) => this.intake.isQueued(origin),
         entryAt: (origin, key, dot) => replica.state(origin)?.heldAt(key, dot),

@@ -7,18 +7,10 @@ export const ENTRIES_PER_ORIGIN_MAX = 4_096;
 export const ORIGIN_BYTES_MAX = 2 * 1024 * 1024;
 
 /**
- * The parts of these limits that a node may fill: with what it measures; with what links and
- * visitors set; with what administrators set; with their removals and revocations; and with the
- * owner's. So none of them can use up the space of the next, and what was stored can always be
- * taken back.
+ * The parts of these limits that a node may fill: with measurements, with settings, and with
+ * revocations. Neither can use up the space of the next, so a full node can still revoke access.
  */
-export const SHARES = {
-  measured: 0.75,
-  guests: 0.85,
-  set: 0.97,
-  removals: 0.98,
-  withdrawn: 1,
-} as const;
+export const QUOTAS = { measurements: 0.75, settings: 0.97, revocations: 1 } as const;
 
 export function bytesOf({ body, signature }: Entry): number {
   return body.length + signature.length;

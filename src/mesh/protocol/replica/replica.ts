@@ -2,7 +2,6 @@ import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { HybridClock, type Stamp } from "#base/time/hlc";
 import type { Millis } from "#base/time/time";
-import { Capacity, type CapacityRules } from "./capacity.ts";
 import type { Dot, Entry } from "./entry.ts";
 import {
   decodeIncarnationStart,
@@ -20,50 +19,38 @@ export interface ReplicaPorts {
   verify(entry: Entry): boolean;
   /** Whether the credential makes the origin a member. Depends on replicated data only. */
   admit(origin: NodeId, credential: Uint8Array): boolean;
-  /** Checks what people sign. Without it, no signed change counts. */
-  readonly signatures?: {
-    /** The public half of the office's recovery key. */
-    readonly office: NodeId;
-    verify(signer: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean;
-  };
-  readonly withdrawal?: Withdrawal;
-  readonly removals?: Removals;
-  /** Without it, the number of members and the sum of their entries have no bound. */
-  readonly capacity?: CapacityRules;
-  /** Whether a key removes or revokes something. */
-  takesBack?(key: string): boolean;
-  /** Whether an entry holds the write that counts for its key. */
-  isInForce?(entry: Entry, replica: Replica): boolean;
+  /** The node that holds this replica. It keeps its own entries even after its removal. */
+  readonly self?: NodeId;
+  readonly redaction?: Redaction;
+  /** The removal that an entry holds. Entries with the same key hold the same removal. */
+  removalIn?(entry: Entry): Removal | undefined;
   /** Whether an entry stays valid after its origin was removed. */
   survives?(key: string): boolean;
-  /**
-   * Applies an entry of a refused origin if it takes something back with a person's signature, and
-   * is new. Returns whether it did. So no removal gets lost with the node that carried it.
-   */
-  rescue?(entry: Entry, replica: Replica): boolean;
 }
 
-/** The nodes that the replicated data removes from the mesh. */
-interface Removals {
-  isChangedBy(key: string): boolean;
-  nodesIn(replica: Replica): readonly NodeId[];
+/** The removal of a node from the mesh. It can't be undone. */
+export interface Removal {
+  readonly node: NodeId;
+  /** Whether a node that the removed one has admitted stays a member. */
+  keeps(admitted: NodeId): boolean;
 }
 
-/** An origin whose entries are refused, mostly because it was removed from the mesh. */
-export interface Retired {
-  readonly origin: NodeId;
-  /** Its entries that stay valid. Another node has to write them again if none has them. */
-  readonly survivors: readonly Entry[];
+/** The work that new removals have left for this node. */
+export interface AppliedRemovals {
+  /** One entry for each removal. */
+  readonly entries: readonly Entry[];
+  /** The origins that are no longer members, each with its entries that stay valid. */
+  readonly survivors: ReadonlyMap<NodeId, readonly Entry[]>;
 }
 
 /**
- * Withdraws entries of other origins. So the data about a person can be deleted everywhere, even
+ * Redacts entries of other origins. So the data about a person can be deleted everywhere, even
  * while the node that wrote it is offline. Depends on replicated data only.
  */
-export interface Withdrawal {
-  /** The entries that one with this key can withdraw. */
-  reachOf(key: string): "none" | "same key" | "all";
-  /** Whether an entry was withdrawn. It is then marked as known, but not stored. */
+export interface Redaction {
+  /** Whether an entry with this key can redact other entries with the same key. */
+  isCausedBy(key: string): boolean;
+  /** Whether an entry was redacted. It is then marked as known, but not stored. */
   covers(entry: Entry, replica: Replica): boolean;
 }
 
@@ -95,27 +82,24 @@ const KNOWN_ENTRY: JoinOutcome = {
  * 1. Join is associative, commutative and idempotent. Once two replicas have exchanged all entries,
  *    their digests are equal, even if messages were lost, repeated or reordered before.
  * 2. All entries are signed by their origin, and the origin is a member of the mesh.
- * 3. The size depends on the number of live keys, not on the number of writes. A full replica
- *    drops members (`capacity.ts`), and differs from others until a removal makes room.
+ * 3. The size depends on the number of live keys, not on the number of writes.
  */
 export class Replica {
   readonly clock = new HybridClock();
-  readonly capacity: Capacity;
   private readonly states = new Map<NodeId, OriginState>();
   private readonly digests = new Map<NodeId, Uint8Array>();
   private wholeDigest: Uint8Array | undefined;
   /** Changed rows by origin, since the last `takeChanges`. */
   private readonly changes = new Map<NodeId, Set<string>>();
-  private readonly retired = new Set<NodeId>();
+  /** The removals of each removed node, by the keys of their entries. */
+  private readonly retired = new Map<NodeId, Map<string, Removal>>();
   private dropped = new Set<NodeId>();
-  private retirements: Retired[] = [];
+  private applied: { entries: Entry[]; survivors: Map<NodeId, readonly Entry[]> } | undefined;
   private readonly keyListeners = new KeyListeners();
   /** Tells the caches that the value of a key may have changed. */
   readonly notifyKey = (key: string) => this.keyListeners.notify(key);
 
-  constructor(readonly ports: ReplicaPorts) {
-    this.capacity = new Capacity(ports.capacity, (origin) => this.states.get(origin)?.weight ?? 0);
-  }
+  constructor(readonly ports: ReplicaPorts) {}
 
   /**
    * Calls back when the current entry of a watched key changes or is removed, for any origin. This
@@ -128,27 +112,18 @@ export class Replica {
   /** Joins an entry. `wallMs` is only for the hybrid clock. "just signed" skips the check. */
   join(entry: Entry, nowMs: Millis, wallMs: Millis, source?: "just signed"): JoinOutcome {
     const state = this.states.get(entry.origin);
-    if (state === undefined && this.ports.rescue?.(entry, this)) {
-      this.retirements.push({ origin: entry.origin, survivors: [entry] });
-      this.applyRemovals();
-    }
-    if (this.refuses(entry.origin) || this.isKnown(entry)) return KNOWN_ENTRY;
+    if (this.isKnown(entry)) return KNOWN_ENTRY;
     // The origin is unknown, so there is no need to check the signature.
     if (state === undefined && entry.key !== INCARNATION_KEY)
       return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (!source && !this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };
     const admitted = state ?? this.admit(entry);
-    if (this.refuses(entry.origin)) return KNOWN_ENTRY;
     if (admitted === undefined) return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (this.isObsolete(entry)) {
       if (admitted.markKnown(entry)) this.markChanged(admitted, undefined);
       return KNOWN_ENTRY;
     }
-    const { weight } = admitted;
     const placement = admitted.join(entry, nowMs);
-    if (admitted.weight > weight) this.dropExcess();
-    // The entry has just cost its origin its place, but it may still be rescued.
-    if (this.refuses(entry.origin)) return this.join(entry, nowMs, wallMs);
     if (placement === "known") return KNOWN_ENTRY;
     if (placement === "full") {
       this.markChanged(admitted, undefined);
@@ -156,9 +131,8 @@ export class Replica {
     }
     this.clock.observe(entry.stamp, wallMs);
     this.markChanged(admitted, admitted.rowNameOf(entry));
-    const reach = this.ports.withdrawal?.reachOf(entry.key) ?? "none";
-    if (reach !== "none") this.dropObsolete(reach === "all" ? undefined : entry.key);
-    if (this.ports.removals?.isChangedBy(entry.key)) this.applyRemovals();
+    if (this.ports.redaction?.isCausedBy(entry.key)) this.dropObsolete(entry.key);
+    this.applyRemoval(entry);
     const equivocation = placement === "equivocation";
     return {
       fresh: !equivocation,
@@ -170,27 +144,11 @@ export class Replica {
 
   /** Whether joining an entry would change nothing. Does not check the signature. */
   isKnown(entry: Entry): boolean {
-    if (this.retired.has(entry.origin)) return this.ports.survives?.(entry.key) !== true;
-    if (this.hasNoRoomFor(entry)) return true;
+    if (this.retired.has(entry.origin)) return true;
     const state = this.states.get(entry.origin);
     if (state === undefined || !state.knows(entry.dot) || state.lacks(entry)) return false;
     const held = state.heldAt(entry.key, entry.dot);
     return held === undefined || equalBytes(held.body, entry.body);
-  }
-
-  /** Whether an entry is of a dropped member, and can't be a removal that has to be rescued. */
-  hasNoRoomFor({ origin, key }: Entry): boolean {
-    return this.capacity.dropped.has(origin) && this.ports.takesBack?.(key) !== true;
-  }
-
-  /** Whether no entry of a node is stored, because it was removed or there is no room for it. */
-  refuses(node: NodeId): boolean {
-    return this.retired.has(node) || this.capacity.dropped.has(node);
-  }
-
-  /** Deletes the members for which there is no room. Call it after a restart too. */
-  dropExcess(): void {
-    for (const member of this.capacity.dropExcess()) this.forget(member);
   }
 
   /** Marks a range of an origin as complete, because a peer says so. */
@@ -207,21 +165,18 @@ export class Replica {
   }
 
   retiredNodes(): readonly NodeId[] {
-    return [...this.retired];
+    return [...this.retired.keys()];
   }
 
-  /** Deletes the entries of the nodes that are removed now. Call it after a restart too. */
+  /** Whether no removal of `admitter` ends the membership of a node that it has admitted. */
+  isAdmissionValid(admitter: NodeId, admitted: NodeId): boolean {
+    const removals = [...(this.retired.get(admitter)?.values() ?? [])];
+    return removals.every((removal) => removal.keeps(admitted));
+  }
+
+  /** Applies the removals in all stored entries. Call it after a restart. */
   applyRemovals(): void {
-    const removed = (this.ports.removals?.nodesIn(this) ?? []).filter(
-      (one) => !this.isRetired(one),
-    );
-    for (const node of removed) {
-      const survivors = this.survivorsOf(node);
-      this.retired.add(node);
-      this.forget(node);
-      this.retirements.push({ origin: node, survivors });
-    }
-    if (removed.length > 0) this.dropUnadmitted();
+    for (const { entry } of [...this.live()]) this.applyRemoval(entry);
   }
 
   /** The entries of a node that stay valid if it is removed. */
@@ -231,16 +186,11 @@ export class Replica {
       .filter(({ key, value }) => value !== undefined && this.ports.survives?.(key));
   }
 
-  /** Accepts a node's entries again, because its removal does not count any more. */
-  reinstate(node: NodeId): void {
-    this.retired.delete(node);
-  }
-
-  /** The origins removed from the mesh since the last call. */
-  takeRetired(): readonly Retired[] {
-    const retirements = this.retirements;
-    this.retirements = [];
-    return retirements;
+  /** The removals that were applied since the last call. Undefined if there were none. */
+  takeRemovals(): AppliedRemovals | undefined {
+    const { applied } = this;
+    this.applied = undefined;
+    return applied;
   }
 
   /** The origins whose entries were all deleted since the last call, for the store. */
@@ -251,12 +201,12 @@ export class Replica {
     return dropped;
   }
 
-  /** Whether another node has withdrawn an entry. */
-  isWithdrawn(entry: Entry): boolean {
-    return this.ports.withdrawal?.covers(entry, this) === true;
+  /** Whether another node has redacted an entry. */
+  isRedacted(entry: Entry): boolean {
+    return this.ports.redaction?.covers(entry, this) === true;
   }
 
-  /** Removes the withdrawn entries of one key, or of all. */
+  /** Removes the redacted entries of one key, or of all. */
   dropObsolete(key?: string): void {
     for (const state of this.states.values()) {
       const obsolete = [...state.rows].filter(
@@ -334,7 +284,6 @@ export class Replica {
     const state = new OriginState(origin, this.notifyKey);
     state.restore(coverage, held);
     this.states.set(origin, state);
-    this.capacity.meet(origin, this.incarnationStart(origin)?.credential);
     this.wholeDigest = undefined;
   }
 
@@ -351,19 +300,33 @@ export class Replica {
     return this.clock.tick(wallMs);
   }
 
-  /** Deletes the origins whose credential is no longer valid. */
-  dropUnadmitted(): void {
-    for (const { origin } of [...this.states.values()]) {
-      const start = this.incarnationStart(origin);
-      if (start !== undefined && !this.ports.admit(origin, start.credential)) this.forget(origin);
+  /** Deletes the entries of a removed node, and of the nodes that lose their membership with it. */
+  private applyRemoval(entry: Entry): void {
+    const removal = this.ports.removalIn?.(entry);
+    if (removal === undefined) return;
+
+    const known = this.retired.get(removal.node) ?? new Map<string, Removal>();
+    if (known.has(entry.key)) return;
+    this.retired.set(removal.node, known.set(entry.key, removal));
+
+    this.applied ??= { entries: [], survivors: new Map() };
+    this.applied.entries.push(entry);
+    for (const origin of [...this.states.keys()].filter((one) => !this.isMember(one))) {
+      this.applied.survivors.set(origin, this.survivorsOf(origin));
+      if (origin !== this.ports.self) this.forget(origin);
     }
+  }
+
+  private isMember(origin: NodeId): boolean {
+    if (this.retired.has(origin)) return false;
+    const start = this.incarnationStart(origin);
+    return start === undefined || this.ports.admit(origin, start.credential);
   }
 
   /** Deletes all entries of an origin. */
   forget(origin: NodeId): void {
     for (const key of this.states.get(origin)?.held.keys() ?? []) this.notifyKey(key);
     this.states.delete(origin);
-    this.capacity.leave(origin);
     this.digests.delete(origin);
     this.changes.delete(origin);
     this.wholeDigest = undefined;
@@ -371,7 +334,7 @@ export class Replica {
   }
 
   private isObsolete(entry: Entry): boolean {
-    return entry.value !== undefined && this.isWithdrawn(entry);
+    return entry.value !== undefined && this.isRedacted(entry);
   }
 
   private hashOf(held: HeldEntry | undefined): Uint8Array {
@@ -384,7 +347,6 @@ export class Replica {
     const start = entry.key === INCARNATION_KEY ? decodeIncarnationStart(entry.value) : undefined;
     if (start === undefined) return undefined;
     if (!this.ports.admit(entry.origin, start.credential)) return undefined;
-    if (!this.capacity.meet(entry.origin, start.credential)) return undefined;
     const state = new OriginState(entry.origin, this.notifyKey);
     this.states.set(entry.origin, state);
     return state;

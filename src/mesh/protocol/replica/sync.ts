@@ -9,9 +9,6 @@ import type { Replica } from "./replica.ts";
 /** Bytes of an origin's digest in a version vector. Enough to detect a difference. */
 export const ROW_DIGEST_BYTES = 8;
 
-/** The position of a dropped member in a version vector. Nothing is after it. */
-const UNWANTED: Dot = { incarnation: Number.MAX_SAFE_INTEGER, seq: Number.MAX_SAFE_INTEGER };
-
 /** One origin's row of a version vector. */
 export interface VectorRow {
   readonly origin: NodeId;
@@ -46,16 +43,7 @@ export function vectorOf(replica: Replica): Vector {
       digest: replica.originDigest(state.origin).subarray(0, ROW_DIGEST_BYTES),
     });
   }
-  const digest = new Uint8Array(ROW_DIGEST_BYTES);
-  for (const origin of replica.capacity.dropped.keys()) {
-    rows.set(origin, { origin, position: UNWANTED, pending: NO_DOT, digest });
-  }
   return rows;
-}
-
-/** Whether the sender of a row has no room for that origin. */
-export function isUnwanted(row: VectorRow | undefined): boolean {
-  return row !== undefined && compareDots(row.position, UNWANTED) === 0;
 }
 
 /**
@@ -91,30 +79,13 @@ export function deltasFor(
     deltas.push(...allDeltasOf(state, all, bytesMax));
     for (const entry of all) left -= bytesOf(entry);
   }
-  // A full peer needs the removal that makes room, even if a member that it dropped carries it.
-  for (const state of states.filter(({ origin }) => isUnwanted(theirs.get(origin)))) {
-    if (left <= 0) break;
-    const delta = cut(state.origin, NO_DOT, NO_DOT, removalsOf(replica, state), left);
-    if (delta === undefined) continue;
-    deltas.push({ ...delta, to: NO_DOT });
-    for (const entry of delta.entries) left -= bytesOf(entry);
-  }
   return { deltas, rest: "none" };
-}
-
-/** The entries of an origin that take something back and are in force, the newest first. */
-function removalsOf(replica: Replica, state: OriginState): readonly Entry[] {
-  const { ports } = replica;
-  return [...state.held.values()]
-    .map(({ entry }) => entry)
-    .filter((entry) => ports.takesBack?.(entry.key) && ports.isInForce?.(entry, replica))
-    .sort((left, right) => compareDots(right.dot, left.dot));
 }
 
 /** Whether a peer with this vector has entries that this replica lacks. */
 export function lacksFrom(replica: Replica, theirs: Vector): boolean {
   for (const row of theirs.values()) {
-    if (replica.refuses(row.origin) || isUnwanted(row)) continue;
+    if (replica.isRetired(row.origin)) continue;
     const state = replica.state(row.origin);
     if (state === undefined) return true;
     const order = compareDots(row.position, state.position());

@@ -175,7 +175,7 @@ export class EntryWriter {
       if (held.entry.value === undefined) {
         return needsDeletions ? [{ key, value: undefined, written }] : [];
       }
-      if (this.replica.isWithdrawn(held.entry)) return [];
+      if (this.replica.isRedacted(held.entry)) return [];
       const value = this.valueOf(held, nowMs);
       return value === undefined ? [] : [{ key, value, written }];
     });

@@ -1,10 +1,2 @@
-/** The kinds of authors in the log. The first four sign their changes. */
-export const AUTHOR_KINDS = [
-  "administrator",
-  "recovery-key",
-  "link",
-  "former",
-  "phone",
-  "mqtt",
-  "visitor",
-] as const;
+/** The kinds of authors in the audit log. "phone" is a visitor with a registered phone. */
+export const AUTHOR_KINDS = ["administrator", "root", "token", "phone", "mqtt", "visitor"] as const;

@@ -91,21 +91,19 @@ export const DEEDS: Readonly<Record<string, Deed>> = {
     }),
   "revoked-code": (_, words) => words.say("code-revoked"),
 
-  owner: ({ now: { name } }, words) =>
-    words.say(name ? "owner" : "owner-unnamed", { name: textOf(name) }),
-  administrators({ value }, words) {
-    if (Array.isArray(value) && value.length === 0) return words.say("administrators-none");
-
-    const people = Array.isArray(value) ? value : [];
-    const names = words.list(people.flatMap((one) => textOf(Object(one).name) ?? []));
-    return words.say("administrators", { names });
+  administrator({ now, old, before }, words) {
+    const name = textOf(now.name);
+    if (!before) return words.say("administrator-added", { name });
+    return words.say("administrator-renamed", { from: textOf(old.name), to: name });
   },
-  link({ deleted, now: { name } }, words) {
-    if (deleted) return words.say("link-revoked");
-    return words.say(name ? "link-created" : "link-created-unnamed", { name: textOf(name) });
-  },
-  "revoked-link": (_, words) => words.say("link-revoked"),
-  "recovery-key": (_, words) => words.say("recovery-key"),
+  "removed-administrator": ({ now }, words) =>
+    words.say("administrator-removed", { name: textOf(now.name) }),
+  // Adding and removing an administrator also write the password.
+  password: ({ first, deleted, before }, words) =>
+    deleted || before === null ? [] : words.say("password", { name: words.administrator(first) }),
+  token: ({ now }, words) =>
+    words.say("token-created", { name: textOf(now.name), role: textOf(now.role) }),
+  "revoked-token": ({ now }, words) => words.say("token-revoked", { name: textOf(now.name) }),
 };
 
 function target({ first, second: kind, now, old }: Told, words: Wording): string {

@@ -1,5 +1,5 @@
-// A change in words: "Ana set Lab from 21 to 23 °C." The page and the commands make the sentence
-// from the signed key and value, so that a Pi has no say in it.
+// A change in words: "Ana set Lab from 21 to 23 °C." The dashboard and the commands build the
+// sentence from an audit event, in the reader's language and units.
 
 import type { AUTHOR_KINDS } from "./authors.ts";
 import { DEEDS, type ToldChange } from "./deeds.ts";
@@ -8,13 +8,11 @@ import { type ChangeReader, Wording } from "./wording.ts";
 export interface AuthoredChange extends ToldChange {
   readonly kind: (typeof AUTHOR_KINDS)[number];
   readonly who: string | null;
-  /** False: only a Pi says that this author made it. */
-  readonly is_verified: boolean;
 }
 
 /**
  * Returns the sentence of each change. It is "" for one that only accompanies another, such as a
- * part of a picture. Removed devices and Pis keep the names that verified changes have for them.
+ * part of a picture. Removed devices and Pis keep the names that other changes have for them.
  */
 export function changeSentences(
   changes: readonly AuthoredChange[],
@@ -22,22 +20,20 @@ export function changeSentences(
 ): string[] {
   const formerName = (key: string) =>
     changes
-      .filter((one) => `${one.key}/`.startsWith(`${key}/`) && one.is_verified)
+      .filter((one) => `${one.key}/`.startsWith(`${key}/`))
       .map(({ value }) => Object(value).name)
       .find((name): name is string => typeof name === "string");
-  const words = new Wording({
+  const withFormerNames: ChangeReader = {
     ...reader,
     device: (id) => reader.device(id) ?? formerName(`device/${id}`),
     pi: (id) => reader.pi(id) ?? formerName(`removed-pi/${id}`),
-  });
+  };
+  const words = new Wording(withFormerNames, (id) => formerName(`administrator/${id}`));
   return changes.map((change) => sentenceOf(change, words));
 }
 
 function sentenceOf(change: AuthoredChange, words: Wording): string {
   const [register = "", first = "", second = ""] = change.key.split("/");
-  // The first Pi seals the recovery key for the owner, under the same key that she confirms.
-  if (register === "recovery-key" && change.kind === "recovery-key") return "";
-
   const deed = Object.hasOwn(DEEDS, register) ? DEEDS[register] : undefined;
   const told = { ...change, first, second, now: Object(change.value), old: Object(change.before) };
   const did = words.list([deed?.(told, words) ?? words.say("unknown")].flat());

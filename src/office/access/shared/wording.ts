@@ -28,7 +28,11 @@ type Figures = Readonly<Record<string, string | undefined>>;
 type DeedName = keyof Catalogues["deeds"];
 
 export class Wording {
-  constructor(readonly reader: ChangeReader) {}
+  constructor(
+    readonly reader: ChangeReader,
+    /** The name of an administrator by id, if the audit log has it. */
+    readonly administrator: (id: string) => string | undefined = () => undefined,
+  ) {}
 
   /** Prefers a variant that tells more: "mode_from" to "mode", if the figure `from` is known. */
   say(name: DeedName, figures: Figures = {}): string {

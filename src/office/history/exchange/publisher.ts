@@ -1,4 +1,5 @@
 import { fromHex, toHex } from "#base/bytes/bytes";
+import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -31,9 +32,13 @@ export function publishedAbout({ key, origin }: Entry): NodeId | undefined {
   return removedHistoryTable.keyOf(key)?.node ?? lastHistoryTable.keyOf(key);
 }
 
-/** The entries with a Pi's lists. An administrator signs their hashes when she removes it. */
-export function historyEntries(replica: Replica, node: NodeId): Entry[] {
-  return TIERS.flatMap((tier) => replica.get(node, historyTable.entryKey(tier))?.entry ?? []);
+/** The change that fixes a Pi's history as it is published now. It is part of removing that Pi. */
+export function lastHistoryChange(replica: Replica, node: NodeId): Change {
+  const hashes = TIERS.flatMap((tier) => {
+    const published = historyTable.get(replica, node, tier);
+    return published === undefined ? [] : hashOf(replica, tier, published);
+  });
+  return lastHistoryTable.change(node, hashes);
 }
 
 function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
@@ -41,15 +46,15 @@ function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
 }
 
 /**
- * The hashes of a node's closed spans. Those of a removed node count only as an administrator saw
+ * The hashes of a node's closed spans. Those of a removed node count only as the removing Pi saw
  * them, so that nothing which the node writes after its removal changes its history.
  */
 function publishedValue(replica: Replica, node: NodeId, tier: Tier) {
   if (!replica.isRetired(node)) return historyTable.get(replica, node, tier);
-  const signed = lastHistoryTable.get(replica, node) ?? [];
+  const last = lastHistoryTable.get(replica, node) ?? [];
   return [...replica.origins()]
     .flatMap((state) => removedHistoryTable.valueIn(state, { tier, node }) ?? [])
-    .find((copy) => signed.includes(hashOf(replica, tier, copy)));
+    .find((copy) => last.includes(hashOf(replica, tier, copy)));
 }
 
 /** The value for the newest of these spans, sorted by time. */

@@ -1,5 +1,6 @@
 import { oncePer } from "#base/once-per";
 import { isBooleanKind, unitOf } from "#base/readings/kind";
+import { isAuthenticated } from "#feature/author";
 import { instant } from "#feature/fields";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
@@ -33,7 +34,7 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
       value: shown(winner.value?.value),
       by: nodeName(replica, winner.by),
       ...writerOf(replica, winner),
-      visitor: winner.author === undefined,
+      visitor: !isAuthenticated(winner.author),
       usual: false,
       preset: winner.value?.preset,
       undo: shown(winner.value?.before),

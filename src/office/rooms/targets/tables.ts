@@ -3,12 +3,8 @@ import type { WrittenHours } from "#base/time/week";
 import { roomTemperature } from "#config/office-schema";
 import { THERMOSTAT_MODES, type ThermostatMode } from "#config/shared/thermostat-modes";
 import { writtenHours } from "#config/week-schema";
-import { administrator } from "#feature/writers";
 import { keyOfParts, nameKey, wordKey } from "#mesh/tables/keys";
 import { register } from "#mesh/tables/register";
-import { isVisitorTarget } from "../../settings/shared/visitor-targets.ts";
-import { visitorsMay } from "../../settings/tables.ts";
-import { roomUser, targetTable } from "../tables.ts";
 
 const SCHEMAS = {
   mode: v.picklist(THERMOSTAT_MODES, `a mode is one of ${THERMOSTAT_MODES.join(", ")}`),
@@ -30,18 +26,6 @@ export const thermostatTable = register<FieldKey, ThermostatMode | number | Writ
     field: wordKey<Field>(["mode", "usual", "usual_cooling", "hours"]),
   }),
   schema: ({ field }) => SCHEMAS[field],
-  writers: {
-    dependsOn: targetTable.writers.dependsOn,
-    author: (replica, signer, { key, value }) =>
-      value === undefined || key.field === "hours"
-        ? administrator(replica, signer)
-        : roomUser(replica, signer, key.room),
-    visitor: (replica, { value }) =>
-      (typeof value === "string" || isVisitorTarget("temperature", value)) &&
-      visitorsMay(replica).targets,
-    // Nobody could sign it again if its Pi was cut off, and the earlier mode would start a heater.
-    outlastsAccess: ({ value }) => value === "off",
-  },
   log: "with value",
   example: { key: { room: "lab", field: "mode" }, value: "heat" },
   lists: ["thermostats", "rooms"],

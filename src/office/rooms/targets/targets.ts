@@ -2,6 +2,7 @@ import { type Kind, UNITS, unitOf } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { MINUTE_MS } from "#base/time/time";
+import type { Author } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
 import type { OfficeTime } from "../../nodes/office-clock.ts";
 import { isVisitorTarget, VISITOR_TARGETS } from "../../settings/shared/visitor-targets.ts";
@@ -14,7 +15,7 @@ import { usualTargets } from "./usual-targets.ts";
 /** Changes of one person within this time are undone together. */
 const UNDO_TOGETHER_MS = 10 * MINUTE_MS;
 
-/** Reads the targets of rooms, and sets them for visitors. */
+/** Reads the targets of rooms, and sets them for MQTT. */
 export class Targets {
   readonly choices: ThermostatChoices;
   /** With a thermostat, a target ends at midnight, and the usual temperature follows. */
@@ -39,24 +40,26 @@ export class Targets {
     );
   }
 
-  /** Sets a target for a visitor such as "MQTT". Null clears it. On disk when this returns. */
-  set(room: string, kind: Kind, value: number | null, who: string): Result<void, WriteRefusal> {
+  /** Sets a target within the limits for visitors. Null clears it. On disk when this returns. */
+  set(room: string, kind: Kind, value: number | null, author: Author): Result<void, WriteRefusal> {
     let allowed = checkVisitorTarget(kind, value);
     if (allowed.ok && value !== null) allowed = this.choices.checkDate({ room, kind });
     if (!allowed.ok) return allowed;
-    const before = this.before(room, kind, value === null ? undefined : who);
-    return targetTable.setAsVisitor(this.context, { room, kind }, { value, before }, who);
+    const before = this.before(room, kind, value === null ? undefined : author.name);
+    return targetTable.set(this.context, { room, kind }, { value, before }, author);
   }
 
-  /** The target that undoing a visitor's new change restores: the last one of somebody else. */
-  before(room: string, kind: Kind, visitor: string | undefined): number | null {
+  /**
+   * The target that undoing a new change restores. It skips recent changes by the same `author`.
+   */
+  before(room: string, kind: Kind, author: string | undefined): number | null {
     const { mesh, replica, clock } = this.context;
     // An earlier incarnation of this node, known only to other nodes, may have set it too.
     mesh.mergeFormerIncarnation();
     const row = targetTable.row(replica, { room, kind });
     const heardMs = row && replica.get(row.by, targetTable.entryKey(row.key))?.heardMs;
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
-    const isSame = visitor !== undefined && row?.who === visitor && isRecent;
+    const isSame = author !== undefined && row?.author?.name === author && isRecent;
     const now = this.get(room, kind);
     const wanted = isSame ? row.value.before : now?.usual ? null : now?.value;
     return wanted === undefined || wanted === null ? null : Number(wanted);
@@ -69,7 +72,7 @@ export function checkVisitorTarget(kind: Kind, value: number | null): Result<voi
   const range = VISITOR_TARGETS[kind]?.join(" to ");
   const detail =
     range === undefined
-      ? `visitors can't change a target for ${kind}: sign in, or use a link`
+      ? `visitors can't change a target for ${kind}: sign in, or use an API token`
       : `choose a value from ${range} ${UNITS[unitOf(kind)].symbol}, or sign in to set others`;
   return err({ status: 403, detail });
 }

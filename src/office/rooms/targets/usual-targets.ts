@@ -1,4 +1,5 @@
 import { localTime } from "#base/time/week";
+import { isAuthenticated } from "#feature/author";
 import { instant } from "#feature/fields";
 import { nodeName } from "../../nodes/nodes.ts";
 import { writerOf } from "../../people/phones.ts";
@@ -33,7 +34,7 @@ export function usualTargets(choices: ThermostatChoices): (stored: AllTargets) =
       value,
       by: row ? nodeName(replica, row.by) : "",
       ...(row ? writerOf(replica, row) : { who: "" }),
-      visitor: row !== undefined && row.author === undefined,
+      visitor: row !== undefined && !isAuthenticated(row.author),
       usual: true,
       undo: null,
       at: instant(row?.wallMs ?? 0),

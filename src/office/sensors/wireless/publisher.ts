@@ -9,7 +9,6 @@ import type { Reading } from "#base/readings/reading";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
-import { deviceOfSensor } from "../../devices/changes.ts";
 import {
   type Device,
   failureRow,
@@ -18,6 +17,7 @@ import {
   officeDevices,
 } from "../../devices/devices.ts";
 import type { Devices } from "../../devices/served-devices.ts";
+import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import {
   agedReadings,
   freshMs,

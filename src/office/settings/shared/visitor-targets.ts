@@ -2,7 +2,7 @@ import { isKind, type Kind } from "#base/readings/kind";
 
 /**
  * The targets that anybody on the office network may set: what a room's heating can be asked for
- * without harm. Other values need a link.
+ * without harm. Other values need an API token or an administrator.
  */
 export const VISITOR_TARGETS: Readonly<Partial<Record<Kind, [min: number, max: number]>>> = {
   temperature: [15, 28],

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import { devicesFeature } from "#office/devices/feature";
 import { silentNodes } from "#office/nodes/contact";
 import { roomsFeature } from "#office/rooms/feature";
@@ -30,7 +31,7 @@ export async function steadyOffice(test: TestContext, count: number, seed = 1) {
     const bounds = { longest_run: "7d", shortest_run: "0s", shortest_pause: "0s" };
     const heater = { name: `heater-${at}`, kind: "heating", platform, address, ...bounds };
     await pi.addDevices({ outputs: [heater] });
-    pi.use(roomsFeature).targets.set(`room-${at}`, "temperature", 19, "10.0.0.9");
+    pi.use(roomsFeature).targets.set(`room-${at}`, "temperature", 19, BY_MQTT);
   }
 
   const measure = () => {

@@ -1,7 +1,9 @@
 // Three Pis, and rooms with a heater on a plug. The drivers are the real ones.
+
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { BY_MQTT } from "#feature/author";
 import { controlFeature } from "#office/control/feature";
 import { historyFeature } from "#office/history/feature";
 import { roomsFeature } from "#office/rooms/feature";
@@ -79,7 +81,7 @@ export class HeatedRooms {
     const bounds = { shortest_run: "1min", shortest_pause: "1min" };
     await pi.addDevices({ outputs: [{ name, kind: "heating", room: name, ...way, ...bounds }] });
     await office.run(2 * SECOND_MS);
-    pi.use(roomsFeature).targets.set(name, "temperature", DEGC.target, "10.0.0.9");
+    pi.use(roomsFeature).targets.set(name, "temperature", DEGC.target, BY_MQTT);
     this.measure();
     return room;
   }

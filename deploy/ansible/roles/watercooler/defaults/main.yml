@@ -24,11 +24,6 @@ watercooler_office: {}
 # Whether to remove what is missing from a section of watercooler_office, such as a device.
 watercooler_prune: false
 
-# The administrator who signs them. Keep the password in a vault. Both can stay empty only
-# while that Pi still has the recovery key.
-watercooler_administrator: ""
-watercooler_password: ""
-
 # The address to check after the installation. Leave it empty if api.listen is off.
 watercooler_health_url: http://127.0.0.1:8080/v1/health
 

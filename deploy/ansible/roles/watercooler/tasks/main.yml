@@ -107,18 +107,13 @@
     - watercooler_health_url != ""
     - not ansible_check_mode
 
-# The password comes through the input, because Ansible puts "environment" on a command line.
+# Root needs no password, because the command uses the Pi's socket file.
 - name: Import the devices, rooms and settings of the office
   ansible.builtin.shell: >-
-    read -r WATERCOOLER_PASSWORD && export WATERCOOLER_PASSWORD &&
     watercooler settings import /dev/stdin --json
     {{ '--prune' if watercooler_prune | bool else '' }} {{ '--dry-run' if ansible_check_mode else '' }}
   args:
-    stdin: |
-      {{ watercooler_password }}
-      {{ watercooler_office | to_nice_json }}
-  environment:
-    WATERCOOLER_NAME: "{{ watercooler_administrator }}"
+    stdin: "{{ watercooler_office | to_nice_json }}"
   register: watercooler_import
   changed_when: watercooler_import.rc == 0 and (watercooler_import.stdout | from_json).changed
   # A check before the first installation has no Pi to ask.

@@ -1,0 +1,60 @@
+import * as v from "valibot";
+import { type AuditEventDocument, auditEventSchema } from "#office/access/schemas";
+import { changeSentences } from "#office/access/shared/sentence";
+import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
+import type { Cli } from "../../cli.ts";
+import { localTime, quantity, terminalFormats } from "../../format.ts";
+import { apiCommand, type CommandFile } from "../../options.ts";
+import { roomNames } from "../../room-names.ts";
+import { devicesOf, pisOf } from "../devices/named.ts";
+
+export const commands = {
+  "audit-log"(command, run) {
+    apiCommand(command, { example: "watercooler audit-log" }).action(run(auditLog));
+  },
+} satisfies CommandFile;
+
+/** Prints the audit log with the newest event last, where the terminal shows it. */
+async function auditLog(cli: Cli): Promise<void> {
+  const events = await cli.api.get("/v1/audit-log", v.array(auditEventSchema));
+  if (cli.json) return cli.printJson(events);
+
+  const sentences = await sentencesOf(cli, events);
+  const lines = events.flatMap(({ time, pi_name }, at) =>
+    sentences[at] ? `${localTime(time)}  ${sentences[at]} (through ${pi_name})\n` : [],
+  );
+  cli.stdout(lines.reverse().join("") || "Nobody has changed anything yet.\n");
+}
+
+/** The sentence of each event. It is empty for an event that only accompanies another one. */
+async function sentencesOf(cli: Cli, events: readonly AuditEventDocument[]) {
+  const [degrees, room, pis, devices] = await Promise.all([
+    cli.degrees(),
+    roomNames(cli),
+    pisOf(cli),
+    devicesOf(cli),
+  ]);
+  const formats = terminalFormats("LC_NUMERIC");
+  const names = new SettingNames(formats, degrees);
+  return changeSentences(events, {
+    language: "en",
+    locale: formats.locale,
+    degrees,
+    room,
+    pi: (id) => pis.find((one) => one.id === id)?.name,
+    device: (id) => devices.find((one) => one.id === id)?.name,
+    setting: (key) => names.fullTitle(key),
+    settingValue: (key, value) =>
+      kindOfSetting(key) && typeof value === "number"
+        ? quantity(value, "degC", degrees)
+        : valueText(value),
+  });
+}
+
+function valueText(value: unknown): string {
+  if (Array.isArray(value)) return value.map(valueText).join(", ");
+  if (typeof value !== "object" || value === null) return String(value);
+  return Object.entries(value)
+    .map(([name, inner]) => `${name}: ${valueText(inner)}`)
+    .join(", ");
+}

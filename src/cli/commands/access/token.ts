@@ -1,0 +1,92 @@
+import { Option } from "commander";
+import * as v from "valibot";
+import { ROLES, type Role } from "#feature/caller";
+import { newTokenSchema, type TokenDocument, tokenSchema } from "#office/access/schemas";
+import { selfSchema } from "#office/status/schemas";
+import { lastingUrl } from "#office/status/shared/lasting-url";
+import type { Cli } from "../../cli.ts";
+import { localTime } from "../../format.ts";
+import { apiAction, type CommandFile, expiryAfter } from "../../options.ts";
+import { qr } from "../../qr.ts";
+import { roomTitles } from "../../room-names.ts";
+import type { Cell } from "../../table.ts";
+import { named } from "../devices/named.ts";
+
+const ROLE_HELP =
+  "view reads, use also sets targets and switches, push only sends readings, admin does everything";
+
+export const commands = {
+  token(command, run) {
+    const action = apiAction(command);
+    action("list", "list the API tokens").action(run(list));
+    action("create", "create an API token and print it once", '"Wall screen" --role view')
+      .argument("<name>", "the person, script or screen that will use it")
+      .addOption(new Option("--role <role>", ROLE_HELP).choices(ROLES).makeOptionMandatory())
+      .option("--room <room>", "limit the changes of a use or push token to one room")
+      .option("--floor <floor>", "limit the changes of a use or push token to one floor")
+      .option("--expires <duration>", "how long it is valid, such as 12h or 30d", "never")
+      .action(run(create));
+    action("revoke", "revoke an API token", '"Wall screen"')
+      .argument("<token>", "its name or id")
+      .action(run(revoke));
+  },
+} satisfies CommandFile;
+
+const tokensOf = (cli: Cli) => cli.api.get("/v1/tokens", v.array(tokenSchema));
+
+async function list(cli: Cli): Promise<void> {
+  const tokens = await tokensOf(cli);
+  const titleOf = await roomTitles(cli);
+  const limitOf = ({ room, floor }: TokenDocument) =>
+    [room && titleOf(room), floor && `floor ${floor}`].filter(Boolean).join(", ");
+  const table = cli.table(tokens, [
+    { title: "NAME", cell: ({ name }) => name },
+    { title: "ROLE", cell: ({ role }) => role },
+    { title: "LIMITED TO", cell: limitOf },
+    { title: "EXPIRES", cell: expiryCell },
+    { title: "CREATED BY", cell: ({ created_by }) => created_by.name, dropRank: 1 },
+    { title: "ID", cell: ({ id }) => id },
+  ]);
+  const none = 'There are no API tokens. To create one, see "watercooler token create --help".\n';
+  cli.report(tokens, tokens.length > 0 ? table : none);
+}
+
+function expiryCell({ expires_at, is_expired }: TokenDocument): Cell {
+  if (is_expired) return { text: "expired", tone: "bad" };
+  return expires_at === null ? "never" : localTime(expires_at);
+}
+
+interface CreateOptions {
+  readonly role: Role;
+  readonly room?: string;
+  readonly floor?: string;
+  readonly expires: string;
+}
+
+async function create(cli: Cli, name: string, options: CreateOptions): Promise<void> {
+  const { role, room, floor, expires } = options;
+  const expires_at = expires === "never" ? null : await expiryAfter(cli, expires);
+  // This comes first, so that no later request can fail and lose the only copy of the secret.
+  const { office_url } = await cli.api.get("/v1/node", selfSchema);
+  const body = { name, role, room, floor, expires_at };
+  const created = await cli.api.post("/v1/tokens", body, newTokenSchema);
+
+  const isForDashboard = role === "view" || role === "use";
+  const link = `${lastingUrl(cli.api.base, office_url)}/#token=${created.token}`;
+  const expiry = expires_at === null ? "never expires" : `expires on ${localTime(expires_at)}`;
+  const paragraphs = [
+    `Created the API token "${name}" with the role ${role}. It ${expiry}.\n` +
+      "Copy it now, because it won't be shown again. Treat it like a password.",
+    `    ${created.token}`,
+    'Send it in the header "Authorization: Bearer TOKEN", or set WATERCOOLER_TOKEN for commands.',
+    ...(isForDashboard ? ["This share link opens the dashboard:", `    ${link}`, qr(link)] : []),
+  ];
+  const document = { ...created, share_link: isForDashboard ? link : null };
+  cli.report(document, `${paragraphs.join("\n\n")}\n`);
+}
+
+async function revoke(cli: Cli, wanted: string): Promise<void> {
+  const { id, name } = named(await tokensOf(cli), wanted, "API token");
+  await cli.api.send("DELETE", `/v1/tokens/${id}`);
+  cli.report({ id, name }, `Revoked the API token "${name}". The values that it set are kept.\n`);
+}

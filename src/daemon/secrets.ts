@@ -1,0 +1,44 @@
+import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
+import type { Secrets } from "#feature/feature";
+
+/** N = 2^14, r = 8, p = 5 needs 16 MiB. It is one of the settings that OWASP recommends. */
+const COST = { ln: 14, r: 8, p: 5 };
+const SALT_BYTES = 16;
+const HASH_BYTES = 32;
+const PHC_STRING = /^\$scrypt\$ln=(\d\d?),r=(\d\d?),p=(\d\d?)\$([\w+/]+)\$([\w+/]{43})$/;
+
+/** Random numbers from the system, and scrypt (RFC 7914) with hashes in the PHC string format. */
+export const systemSecrets: Secrets = {
+  randomBytes: (length) => new Uint8Array(randomBytes(length)),
+
+  async hashPassword(password) {
+    const salt = randomBytes(SALT_BYTES);
+    const hash = await derive(password, salt, COST);
+    return `$scrypt$ln=${COST.ln},r=${COST.r},p=${COST.p}$${base64(salt)}$${base64(hash)}`;
+  },
+
+  async verifyPassword(password, stored) {
+    const [, ln, r, p, salt, hash] = PHC_STRING.exec(stored) ?? [];
+    if (salt === undefined || hash === undefined) return false;
+
+    const cost = { ln: Number(ln), r: Number(r), p: Number(p) };
+    const derived = await derive(password, Buffer.from(salt, "base64"), cost);
+    return timingSafeEqual(derived, Buffer.from(hash, "base64"));
+  },
+};
+
+/** Runs on a worker thread, so that sensors and relays are not delayed. */
+function derive(password: string, salt: Buffer, { ln, r, p }: typeof COST): Promise<Buffer> {
+  // Keyboards encode accents in different ways (NIST SP 800-63B, section 5.1.1.2).
+  const normalized = password.normalize("NFKC");
+  return new Promise((resolve, reject) => {
+    scrypt(normalized, salt, HASH_BYTES, { N: 2 ** ln, r, p }, (error, hash) => {
+      if (error === null) resolve(hash);
+      else reject(error);
+    });
+  });
+}
+
+function base64(bytes: Buffer): string {
+  return bytes.toString("base64").replace(/=+$/, "");
+}

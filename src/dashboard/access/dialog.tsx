@@ -1,0 +1,33 @@
+import type { RenderableProps } from "preact";
+import { useId, useLayoutEffect, useRef } from "preact/hooks";
+
+interface Props {
+  readonly title: string;
+  /** Called when the user presses Escape. */
+  close(): void;
+}
+
+/** A modal dialog that is open for as long as it is rendered. */
+export function Dialog({ title, close, children }: RenderableProps<Props>) {
+  const id = useId();
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    // Old browsers have no dialogs, and show the element like any other.
+    element?.showModal?.();
+    // Closing gives the focus back to the button that opened the dialog.
+    return () => element?.close?.();
+  }, []);
+
+  return (
+    <dialog
+      ref={dialog}
+      class="panel"
+      aria-labelledby={id}
+      onClose={() => dialog.current && close()}
+    >
+      <h2 id={id}>{title}</h2>
+      {children}
+    </dialog>
+  );
+}

@@ -1,0 +1,188 @@
+import * as v from "valibot";
+import type { Change } from "#base/change";
+import type { FeatureContext } from "#feature/feature";
+import { list, optionalField, textParameter } from "#feature/fields";
+import { type Operation, operation, Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { personKey } from "../network/shared/person-name.ts";
+import { creationBy, creationDocument, newId } from "./credentials.ts";
+import type { PasswordChecks } from "./password-checks.ts";
+import {
+  type AdministratorDocument,
+  administratorBody,
+  administratorSchema,
+  EXAMPLE_ID,
+  newAdministratorBody,
+  passwordBody,
+} from "./schemas.ts";
+import {
+  administratorTable,
+  type Creation,
+  passwordTable,
+  removedAdministratorTable,
+} from "./tables.ts";
+
+/** The administrators who have not been removed. */
+export function currentAdministrators(replica: Replica) {
+  return administratorTable
+    .rows(replica)
+    .filter(({ key }) => removedAdministratorTable.get(replica, key) === undefined);
+}
+
+/** The administrators with a name. Two can have the same one after a network partition. */
+export function administratorsCalled(replica: Replica, name: string) {
+  return currentAdministrators(replica).filter(
+    ({ value }) => personKey(value.name) === personKey(name),
+  );
+}
+
+/** The changes that create an administrator. The password comes first, so no account lacks one. */
+export function administratorCreation(
+  context: FeatureContext,
+  id: string,
+  { name, hash, created }: { name: string; hash: string; created: Creation },
+): Change[] {
+  return [
+    passwordTable.change(id, { id: newId(context), hash }),
+    administratorTable.change(id, { name, created }),
+  ];
+}
+
+const params = v.object({ id: textParameter(EXAMPLE_ID) });
+const UNKNOWN = "There is no administrator with this id.";
+const NAME_TAKEN = "Another administrator has this name.";
+
+export const administratorOperations: readonly Operation<{ passwords: PasswordChecks }>[] = [
+  operation({
+    at: "GET /v1/administrators",
+    summary: "List the administrators",
+    needs: "admin",
+    returns: list(administratorSchema),
+    run: ({ context }) =>
+      currentAdministrators(context.replica)
+        .map(documentOf)
+        .sort((left, right) => left.created_at.localeCompare(right.created_at)),
+  }),
+  operation({
+    at: "POST /v1/administrators",
+    summary: "Add an administrator",
+    needs: "admin",
+    body: newAdministratorBody,
+    returns: administratorSchema,
+    location: ({ id }) => `/v1/administrators/${id}`,
+    answers: { 201: "The new administrator.", 409: NAME_TAKEN },
+    run: async ({ body: { name, password }, caller, context }, { passwords }) => {
+      const id = newId(context);
+      const hash = await passwords.hash(password);
+
+      checkNameIsFree(context.replica, name, id);
+      const created = creationBy(context, caller);
+      await caller.change(administratorCreation(context, id, { name, hash, created }));
+      return documentOf(knownAdministrator(context.replica, id));
+    },
+  }),
+  operation({
+    at: "GET /v1/administrators/{id}",
+    summary: "Get one administrator",
+    needs: "admin",
+    params,
+    returns: administratorSchema,
+    answers: { 404: UNKNOWN },
+    run: ({ params, context }) => documentOf(knownAdministrator(context.replica, params.id)),
+  }),
+  operation({
+    at: "PATCH /v1/administrators/{id}",
+    summary: "Rename an administrator",
+    needs: "admin",
+    params,
+    body: administratorBody,
+    returns: administratorSchema,
+    answers: { 200: "The renamed administrator.", 404: UNKNOWN, 409: NAME_TAKEN },
+    run: async ({ params: { id }, body: { name }, caller, context: { replica } }) => {
+      const { value } = knownAdministrator(replica, id);
+      checkNameIsFree(replica, name, id);
+
+      await caller.change([administratorTable.change(id, { ...value, name })]);
+      return documentOf(knownAdministrator(replica, id));
+    },
+  }),
+  operation({
+    at: "PUT /v1/administrators/{id}/password",
+    summary: "Set an administrator's password, which ends all of their sessions",
+    needs: "admin",
+    params,
+    body: passwordBody,
+    answers: {
+      204: "The password was changed. If it is your own, sign in again.",
+      403: "You are not an administrator, or `current_password` is missing or wrong.",
+      404: UNKNOWN,
+    },
+    run: async ({ params: { id }, body, caller, context }, { passwords }) => {
+      const { name } = knownAdministrator(context.replica, id).value;
+      const isOwn = caller.kind === "administrator" && caller.administrator === id;
+      if (isOwn) {
+        const attempt = { name, password: body.current_password ?? "" };
+        const stored = [passwordTable.get(context.replica, id) ?? []].flat();
+        if ((await passwords.find(attempt, stored, caller)) === undefined) {
+          const detail = "To change your own password, enter your current password correctly.";
+          throw new Refused(403, detail, [{ place: ["current_password"], detail }]);
+        }
+      }
+
+      const hash = await passwords.hash(body.password);
+      // The account may have been removed in the meantime, and must not get a hash again.
+      knownAdministrator(context.replica, id);
+      const resetBy = isOwn ? undefined : caller.name;
+      await caller.change([passwordTable.change(id, { id: newId(context), hash, resetBy })]);
+    },
+  }),
+  operation({
+    at: "DELETE /v1/administrators/{id}",
+    summary: "Remove an administrator, and revoke the API tokens and join codes that they created",
+    needs: "admin",
+    params,
+    query: v.strictObject({
+      keep: optionalField(
+        textParameter(EXAMPLE_ID),
+        "The ids of API tokens and join codes that keep working, separated by commas.",
+      ),
+    }),
+    answers: {
+      204: "The administrator was removed. The settings that they changed are kept.",
+      404: UNKNOWN,
+      409: "This is the last administrator.",
+      422: "`keep` is too long, or has an id of something that this administrator did not create.",
+    },
+    run: async ({ params: { id }, query, caller, context: { replica } }) => {
+      const { name } = knownAdministrator(replica, id).value;
+      if (currentAdministrators(replica).length === 1) {
+        throw new Refused(409, "The last administrator can't be removed. Add another one first.");
+      }
+
+      const kept = query.keep?.split(",") ?? [];
+      await caller.change([
+        removedAdministratorTable.change(id, { name, kept }),
+        passwordTable.change(id),
+      ]);
+    },
+  }),
+];
+
+type AdministratorRow = ReturnType<typeof currentAdministrators>[number];
+
+function knownAdministrator(replica: Replica, id: string): AdministratorRow {
+  const found = currentAdministrators(replica).find(({ key }) => key === id);
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/administrators.`);
+  return found;
+}
+
+function checkNameIsFree(replica: Replica, name: string, id: string): void {
+  if (administratorsCalled(replica, name).every(({ key }) => key === id)) return;
+
+  const detail = `Another administrator is already called "${name}". Choose a different name.`;
+  throw new Refused(409, detail, [{ place: ["name"], detail }]);
+}
+
+function documentOf({ key, value }: AdministratorRow): AdministratorDocument {
+  return { id: key, name: value.name, ...creationDocument(value.created) };
+}

@@ -1,0 +1,140 @@
+import { setNewest } from "#base/set-newest";
+import { SECOND_MS } from "#base/time/time";
+import { TokenBucket } from "#base/token-bucket";
+import type { RequestSender } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import { personKey } from "../network/shared/person-name.ts";
+
+/** After its first few failures, an address or an account gets one more attempt in this time. */
+const REFILL_S = 10;
+const ADDRESS_BURST = 5;
+const ACCOUNT_BURST = 10;
+/** Further attempts for an account are not refused, so that nobody can lock its owner out. */
+const SLOW_ATTEMPT_MS = 5 * SECOND_MS;
+/** The attempts that may wait in each of the two queues. */
+const WAITING_MAX = 8;
+const REMEMBERED_MAX = 1_024;
+
+/** The number of wrong passwords that an address has sent since its last correct one. */
+interface Sender {
+  failures: number;
+}
+
+/** An administrator who sets a new password goes ahead of everybody who tries to sign in. */
+const ADMINISTRATOR: Sender = { failures: -1 };
+
+/**
+ * Runs tasks one after another, first those of the senders with the fewest failures. A full queue
+ * drops the task of the sender with the most, so guessing from many addresses keeps nobody else
+ * out.
+ */
+class FairQueue {
+  private readonly waiting: { sender: Sender; start(): void; drop(error: Refused): void }[] = [];
+  private isBusy = false;
+
+  /** Throws `Refused` with 429 if the task is dropped. */
+  async run<T>(sender: Sender, task: () => Promise<T>): Promise<T> {
+    if (this.isBusy) await this.turnOf(sender);
+    this.isBusy = true;
+
+    try {
+      return await task();
+    } finally {
+      const next = this.inOrder().shift();
+      this.isBusy = next !== undefined;
+      next?.start();
+    }
+  }
+
+  private turnOf(sender: Sender): Promise<void> {
+    return new Promise((start, drop) => {
+      this.waiting.push({ sender, start, drop });
+      if (this.waiting.length > WAITING_MAX) this.inOrder().pop()?.drop(tooManyAttempts());
+    });
+  }
+
+  private inOrder() {
+    return this.waiting.sort((left, right) => left.sender.failures - right.sender.failures);
+  }
+}
+
+/**
+ * Hashes and checks passwords, and slows down guessing.
+ *
+ * Only one password is hashed at a time, because each hash needs 16 MiB and a processor core. The
+ * limits apply to each Pi separately, and are the same for names that don't exist.
+ */
+export class PasswordChecks {
+  private readonly addresses = new Map<string, Sender & { readonly attempts: TokenBucket }>();
+  private readonly accounts = new Map<string, TokenBucket>();
+  private readonly hashing = new FairQueue();
+  private readonly slowLane = new FairQueue();
+
+  constructor(private readonly context: FeatureContext) {}
+
+  /** Hashes a new password. Only call this for a caller who is allowed to set it. */
+  hash(password: string): Promise<string> {
+    return this.hashing.run(ADMINISTRATOR, () => this.context.secrets.hashPassword(password));
+  }
+
+  /**
+   * Returns the candidate that has this password, or undefined. Without candidates it takes just as
+   * long, so that a wrong name looks like a wrong password. Throws `Refused` with 429.
+   */
+  async find<Candidate extends { readonly hash: string }>(
+    attempt: { readonly name: string; readonly password: string },
+    candidates: readonly Candidate[],
+    { countedAs = "" }: RequestSender,
+  ): Promise<Candidate | undefined> {
+    const { secrets, timers, counters, clock } = this.context;
+    const name = personKey(attempt.name);
+
+    const sender = this.senderAt(countedAs);
+    if (!sender.attempts.take(1, clock.monotonicMs())) throw tooManyAttempts();
+
+    if (!this.attemptsFor(name).take(1, clock.monotonicMs())) {
+      const pause = () => new Promise<void>((done) => timers.set(SLOW_ATTEMPT_MS, done));
+      await this.slowLane.run(sender, pause);
+    }
+
+    const found = await this.hashing.run(sender, async () => {
+      if (candidates.length === 0) await secrets.hashPassword(attempt.password);
+      for (const candidate of candidates) {
+        if (await secrets.verifyPassword(attempt.password, candidate.hash)) return candidate;
+      }
+      return undefined;
+    });
+
+    if (found === undefined) {
+      sender.failures += 1;
+      // The name is not logged, because people sometimes type their password into that field.
+      counters.warn("A sign-in failed because of a wrong name or password", countedAs);
+      return undefined;
+    }
+
+    this.addresses.delete(countedAs);
+    this.accounts.delete(name);
+    return found;
+  }
+
+  private senderAt(address: string) {
+    const sender = this.addresses.get(address) ?? {
+      attempts: new TokenBucket(1 / REFILL_S, ADDRESS_BURST),
+      failures: 0,
+    };
+    setNewest(this.addresses, address, sender, REMEMBERED_MAX);
+    return sender;
+  }
+
+  private attemptsFor(name: string): TokenBucket {
+    const attempts = this.accounts.get(name) ?? new TokenBucket(1 / REFILL_S, ACCOUNT_BURST);
+    setNewest(this.accounts, name, attempts, REMEMBERED_MAX);
+    return attempts;
+  }
+}
+
+function tooManyAttempts(): Refused {
+  const detail = `There were too many sign-in attempts. Wait ${REFILL_S} seconds and try again.`;
+  return new Refused(429, detail, undefined, { "Retry-After": String(REFILL_S) });
+}

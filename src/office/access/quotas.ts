@@ -1,0 +1,58 @@
+// Limits how much of a Pi's storage each API token, and all visitors together, may fill.
+
+import type { Change } from "#base/change";
+import { oncePer } from "#base/once-per";
+import { fault } from "#base/problems/fault";
+import type { Author } from "#feature/author";
+import { Refused } from "#feature/operation";
+import type { NodeContext } from "#mesh/node-context";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { type Attribution, decodeWrite } from "#mesh/tables/register-write";
+
+/** The rows of one token: enough for a target in each room of a large office. */
+export const TOKEN_ROWS_MAX = 256;
+/** The rows of all visitors: enough for years of phones that change their addresses. */
+export const VISITOR_ROWS_MAX = 2_048;
+/** A longer value counts as several rows. */
+const ROW_BYTES = 512;
+/** Tokens and visitors add nothing to a Pi that is this full. The rest is for administrators. */
+const FILLED_MAX = 0.85;
+
+const writeIn = oncePer((entry: Entry) => {
+  const write = decodeWrite(entry);
+  return { author: write?.author, bytes: write?.value?.length ?? 0 };
+});
+
+/** Throws `Refused` if an author would exceed their quota. A change that adds nothing passes. */
+export function checkQuota(context: NodeContext, author: Author, changes: readonly Change[]): void {
+  const { mesh, replica, self, counters } = context;
+  const own = replica.state(self);
+  const sharesQuota = (other: Attribution | undefined) =>
+    other?.kind === author.kind && other.id === author.id;
+
+  const sizes = new Map<string, number>();
+  for (const { entry } of own?.held.values() ?? []) {
+    const write = mesh.tables.registerOf(entry.key) && writeIn(entry);
+    if (write && sharesQuota(write.author)) sizes.set(entry.key, write.bytes);
+  }
+  const rowsBefore = rowsFor(sizes);
+
+  // Anybody may always delete what they are allowed to delete, such as their own phone.
+  const additions = changes.filter(({ value }) => value !== undefined);
+  for (const { key, value } of additions) sizes.set(key, JSON.stringify(value).length);
+
+  if (additions.some(({ key }) => own?.hasRoom(key, ROW_BYTES, FILLED_MAX) === false)) {
+    throw new Refused(507, "This Pi has no room for more changes. Use another Pi.");
+  }
+
+  const isToken = author.kind === "token";
+  if (rowsFor(sizes) <= Math.max(rowsBefore, isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX)) return;
+
+  counters.reached(fault(isToken ? "token-quota-full" : "visitor-quota-full"));
+  const who = isToken ? "This API token has" : "Visitors have";
+  throw new Refused(507, `${who} used up the storage quota on this Pi. Ask an administrator.`);
+}
+
+function rowsFor(sizes: ReadonlyMap<string, number>): number {
+  return [...sizes.values()].reduce((sum, bytes) => sum + Math.ceil((bytes || 1) / ROW_BYTES), 0);
+}

@@ -1,0 +1,176 @@
+import * as v from "valibot";
+import { err, ok, type Result } from "#base/result";
+import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
+import type { Caller, Rights } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { described, instant, list, textParameter } from "#feature/fields";
+import { type Operation, operation, orRefuse, Refused } from "#feature/operation";
+import { ofTables } from "#mesh/tables/cached";
+import { administratorsCalled, currentAdministrators } from "./administrators.ts";
+import { newBearer, officeNowMs, sha256Of } from "./credentials.ts";
+import type { PasswordChecks } from "./password-checks.ts";
+import {
+  EXAMPLE_ID,
+  type NewSessionDocument,
+  newSessionSchema,
+  type SessionDocument,
+  sessionSchema,
+  signInBody,
+} from "./schemas.ts";
+import {
+  administratorTable,
+  passwordTable,
+  removedAdministratorTable,
+  SESSION_SLOTS,
+  sessionTable,
+} from "./tables.ts";
+
+export const SESSION_MS = 12 * HOUR_MS;
+const LONG_SESSION_MS = 30 * DAY_MS;
+
+const SOURCES = [sessionTable, passwordTable, administratorTable, removedAdministratorTable];
+
+/** The sessions that belong to the current password of a current administrator. */
+const storedSessions = ofTables(SOURCES, (replica) => {
+  const names = new Map(currentAdministrators(replica).map(({ key, value }) => [key, value.name]));
+
+  // Two Pis may have chosen the same slot at the same time. Both sessions are valid then.
+  const writes = sessionTable.rows(replica).flatMap((row) => [row, ...row.concurrent]);
+  return writes.flatMap(({ key, value }) => {
+    const name = names.get(key.administrator);
+    const password = passwordTable.get(replica, key.administrator);
+    if (name === undefined || value === undefined || value.password !== password?.id) return [];
+    return { ...key, ...value, name };
+  });
+});
+type Session = ReturnType<typeof storedSessions>[number];
+
+/**
+ * The sessions that have not expired. A Pi whose clock is far behind can't tell that, so it accepts
+ * only sessions from its own past. Administrators can therefore always sign in on such a Pi.
+ */
+function openSessions(context: FeatureContext): readonly Session[] {
+  const nowMs = officeNowMs(context);
+  return storedSessions(context.replica).filter(
+    ({ createdMs, expiresMs }) => createdMs - DAY_MS < nowMs && nowMs < expiresMs,
+  );
+}
+
+/** The rights that a session token gives. The error tells its sender what to do. */
+export function sessionRights(context: FeatureContext, bearer: string): Result<Rights> {
+  const sha256 = sha256Of(context, bearer);
+  const session = openSessions(context).find((one) => one.sha256 === sha256);
+  if (session === undefined) return err("Your session is no longer valid. Sign in again.");
+
+  const { id, name, administrator, expiresMs } = session;
+  const kind = "administrator";
+  return ok({ kind, role: "admin", name, credential: id, administrator, expiresMs });
+}
+
+/** Starts a session for an administrator who has entered the password with the id `password`. */
+export function startSession(
+  context: FeatureContext,
+  { administrator, password }: { readonly administrator: string; readonly password: string },
+  durationMs: Millis,
+): NewSessionDocument {
+  const { id, token, sha256 } = newBearer(context, "session");
+  const createdMs = officeNowMs(context);
+  const value = { id, sha256, password, createdMs, expiresMs: createdMs + durationMs };
+  const slot = slotFor(context, administrator);
+  orRefuse(sessionTable.set(context, { administrator, slot }, value));
+
+  // The password may have been changed, or the account removed, while the password was checked.
+  const session = openSessions(context).find((one) => one.id === id);
+  if (session === undefined) throw wrongPassword();
+  return { ...documentOf(session), token };
+}
+
+/** Chooses a free slot at random, so that two Pis seldom take the same one, or else the oldest. */
+function slotFor(context: FeatureContext, administrator: string): number {
+  const nowMs = officeNowMs(context);
+  const taken = storedSessions(context.replica)
+    .filter((one) => one.administrator === administrator && one.expiresMs > nowMs)
+    .sort((left, right) => left.createdMs - right.createdMs)
+    .map(({ slot }) => slot);
+  const free = [...Array(SESSION_SLOTS).keys()].filter((slot) => !taken.includes(slot));
+
+  const [random = 0] = context.secrets.randomBytes(1);
+  return free[random % free.length] ?? taken[0] ?? 0;
+}
+
+const params = v.object({
+  id: described(textParameter(EXAMPLE_ID), "The id of a session, or `current` for your own."),
+});
+const UNKNOWN = "There is no open session with this id.";
+
+export const sessionOperations: readonly Operation<{ passwords: PasswordChecks }>[] = [
+  operation({
+    at: "POST /v1/sessions",
+    summary: "Sign in with a name and a password",
+    needs: "nothing",
+    body: signInBody,
+    returns: newSessionSchema,
+    location: ({ id }) => `/v1/sessions/${id}`,
+    answers: {
+      201: "The new session. Its token works on every Pi.",
+      401: "The name or the password is wrong.",
+    },
+    run: async ({ body, caller, context }, { passwords }) => {
+      const candidates = administratorsCalled(context.replica, body.name).flatMap(({ key }) => {
+        const stored = passwordTable.get(context.replica, key);
+        return stored ? { administrator: key, password: stored.id, hash: stored.hash } : [];
+      });
+      const account = await passwords.find(body, candidates, caller);
+      if (account === undefined) throw wrongPassword();
+
+      return startSession(context, account, body.stay_signed_in ? LONG_SESSION_MS : SESSION_MS);
+    },
+  }),
+  operation({
+    at: "GET /v1/sessions",
+    summary: "List the open sessions of all administrators",
+    needs: "admin",
+    returns: list(sessionSchema),
+    run: ({ context }) => openSessions(context).map(documentOf),
+  }),
+  operation({
+    at: "GET /v1/sessions/{id}",
+    summary: "Get one session",
+    needs: "admin",
+    params,
+    returns: sessionSchema,
+    answers: { 404: UNKNOWN },
+    run: ({ params, caller, context }) => documentOf(knownSession(context, params.id, caller)),
+  }),
+  operation({
+    at: "DELETE /v1/sessions/{id}",
+    summary: "Sign out",
+    needs: "admin",
+    params,
+    answers: { 204: "The session has ended on every Pi.", 404: UNKNOWN },
+    run: ({ params, caller, context }) => {
+      const { administrator, slot } = knownSession(context, params.id, caller);
+      return caller.change([sessionTable.change({ administrator, slot })]);
+    },
+  }),
+];
+
+function knownSession(context: FeatureContext, id: string, caller: Caller): Session {
+  const wanted = id === "current" ? caller.credential : id;
+  const found = openSessions(context).find((one) => one.id === wanted);
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/sessions.`);
+  return found;
+}
+
+function wrongPassword(): Refused {
+  return new Refused(401, "The name or the password is wrong. Check both and try again.");
+}
+
+function documentOf({ id, administrator, name, createdMs, expiresMs }: Session): SessionDocument {
+  return {
+    id,
+    administrator: { id: administrator, name },
+    created_at: instant(createdMs),
+    expires_at: instant(expiresMs),
+  };
+}

@@ -1,0 +1,94 @@
+import type { Service } from "#base/service";
+import { messageOf } from "#base/time/deadline";
+import type { FeatureContext } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import { administratorCreation } from "./administrators.ts";
+import { prepareChanges, storeChanges } from "./changes.ts";
+import { creationBy, newId, sha256Of } from "./credentials.ts";
+import type { PasswordChecks } from "./password-checks.ts";
+import type { NewSessionDocument } from "./schemas.ts";
+import { SESSION_MS, startSession } from "./sessions.ts";
+import { administratorTable, passwordTable } from "./tables.ts";
+
+/**
+ * Creates the first administrator for whoever has the code in the installer's setup link.
+ *
+ * The code is a file on the first Pi, which is deleted as soon as an administrator exists. So an
+ * office that later loses all of its administrators does not open up again. Only `sudo` helps then.
+ */
+export class FirstSetup implements Service {
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly passwords: PasswordChecks,
+  ) {}
+
+  start(): void {
+    this.deleteUsedCode();
+    this.context.mesh.onEntries((entries) => {
+      if (entries.some(({ key }) => administratorTable.has(key))) this.deleteUsedCode();
+    });
+  }
+
+  /** The setup link, with this Pi's own address. It is undefined if this Pi has no valid code. */
+  link(): string | undefined {
+    const code = this.code();
+    const [url] = this.context.urls();
+    return code && url && `${url}/#setup=${code}`;
+  }
+
+  /** Creates the first administrator and signs them in. Throws `Refused` with 403. */
+  async complete(request: {
+    readonly code: string;
+    readonly name: string;
+    readonly password: string;
+  }): Promise<NewSessionDocument> {
+    const { context } = this;
+    const { name } = request;
+    this.checkCode(request.code);
+    const hash = await this.passwords.hash(request.password);
+    // Another request may have used the code in the meantime.
+    this.checkCode(request.code);
+
+    const id = newId(context);
+    const created = creationBy(context, { name });
+    const requester = { kind: "administrator", role: "admin", host: undefined } as const;
+    const changes = administratorCreation(context, id, { name, hash, created });
+    const author = { kind: "administrator", name, id } as const;
+    storeChanges(context, prepareChanges(context, changes, requester), requester, author);
+
+    const password = passwordTable.get(context.replica, id)?.id ?? "";
+    return startSession(context, { administrator: id, password }, SESSION_MS);
+  }
+
+  private checkCode(given: string): void {
+    const code = this.code();
+    // Comparing hashes keeps the time of the comparison from revealing parts of the code.
+    if (code !== undefined && sha256Of(this.context, code) === sha256Of(this.context, given))
+      return;
+
+    throw new Refused(
+      403,
+      "This setup link is not valid on this Pi, or it has already been used. Sign in instead, " +
+        'or run "sudo watercooler admin add NAME" on any Pi.',
+    );
+  }
+
+  private code(): string | undefined {
+    return this.isDone() ? undefined : this.context.setupCode.read();
+  }
+
+  private isDone(): boolean {
+    return administratorTable.rows(this.context.replica).length > 0;
+  }
+
+  private deleteUsedCode(): void {
+    const { setupCode, counters } = this.context;
+    if (!this.isDone()) return;
+
+    try {
+      setupCode.delete();
+    } catch (error) {
+      counters.warn("The used setup code could not be deleted", messageOf(error));
+    }
+  }
+}

@@ -1,0 +1,163 @@
+import * as v from "valibot";
+import type { Change } from "#base/change";
+import { err, ok, type Result } from "#base/result";
+import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
+import type { Rights } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { instant, list, textParameter } from "#feature/fields";
+import { type Operation, operation, Refused } from "#feature/operation";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { roomsFeature } from "../rooms/feature.ts";
+import { knownRoom } from "../rooms/room-of-request.ts";
+import { roomTable } from "../rooms/tables.ts";
+import { creationBy, creationDocument, newBearer, officeNowMs, sha256Of } from "./credentials.ts";
+import {
+  EXAMPLE_ID,
+  type NewToken,
+  newTokenBody,
+  newTokenSchema,
+  type TokenDocument,
+  tokenSchema,
+} from "./schemas.ts";
+import { removedAdministratorTable, revokedTokenTable, tokenTable } from "./tables.ts";
+
+/** The API tokens that have not been revoked, including expired ones. */
+export function currentTokens(replica: Replica) {
+  return tokenTable
+    .rows(replica)
+    .filter(({ key }) => revokedTokenTable.get(replica, key) === undefined);
+}
+type TokenRow = ReturnType<typeof currentTokens>[number];
+
+/** The rights that an API token gives. The error tells its sender what to do. */
+export function tokenRights(context: FeatureContext, id: string, bearer: string): Result<Rights> {
+  const { replica } = context;
+  const token = tokenTable.get(replica, id);
+  if (token?.sha256 !== sha256Of(context, bearer)) {
+    return err("This API token is unknown. Check that you copied all of it.");
+  }
+
+  const askForNew = "Ask an administrator for a new one.";
+  if (revokedTokenTable.get(replica, id)) return err(`This API token was revoked. ${askForNew}`);
+
+  const { name, role, room, floor, expiresMs, created } = token;
+  if (expiresMs !== undefined) {
+    const nowMs = officeNowMs(context);
+    if (nowMs >= expiresMs) return err(`This API token has expired. ${askForNew}`);
+    if (nowMs < CLOCK_SET_S * SECOND_MS) {
+      return err("This API token has an expiry date, but no Pi knows the time. Set a Pi's clock.");
+    }
+  }
+
+  const { administrator } = created;
+  return ok({ kind: "token", role, name, credential: id, administrator, room, floor, expiresMs });
+}
+
+/** Revokes the API tokens of the administrators and rooms that some changes remove. */
+export function impliedRevocations(changes: readonly Change[], replica: Replica): Change[] {
+  const removals = removedAdministratorTable.writtenBy(changes);
+  const deletedRooms = roomTable.writtenBy(changes).filter(({ value }) => value?.deleted);
+  if (removals.length === 0 && deletedRooms.length === 0) return [];
+
+  const isAffected = ({ key: id, value: { created, room } }: TokenRow) =>
+    deletedRooms.some(({ key }) => key === room) ||
+    removals.some(({ key, value }) => key === created.administrator && !value?.kept.includes(id));
+  return currentTokens(replica).filter(isAffected).map(revocationOf);
+}
+
+const params = v.object({ id: textParameter(EXAMPLE_ID) });
+const UNKNOWN = "There is no API token with this id.";
+
+export const tokenOperations: readonly Operation[] = [
+  operation({
+    at: "GET /v1/tokens",
+    summary: "List the API tokens, without their secrets",
+    needs: "admin",
+    returns: list(tokenSchema),
+    run: ({ context }) =>
+      currentTokens(context.replica)
+        .map((row) => documentOf(row, context))
+        .sort((left, right) => left.created_at.localeCompare(right.created_at)),
+  }),
+  operation({
+    at: "POST /v1/tokens",
+    summary: "Create an API token",
+    needs: "admin",
+    body: newTokenBody,
+    returns: newTokenSchema,
+    location: ({ id }) => `/v1/tokens/${id}`,
+    answers: {
+      201: "The new API token. This is the only response that contains its secret.",
+      404: "The room is unknown.",
+      422: "The expiry date is in the past, or this role can't be limited to a room or floor.",
+    },
+    run: async ({ body, caller, context }) => {
+      const { name, role } = body;
+      const limits = limitsOf(body, context);
+      const { id, token, sha256 } = newBearer(context, "token");
+      const created = creationBy(context, caller);
+
+      await caller.change([tokenTable.change(id, { name, role, sha256, ...limits, created })]);
+      return { ...documentOf(knownToken(context.replica, id), context), token };
+    },
+  }),
+  operation({
+    at: "GET /v1/tokens/{id}",
+    summary: "Get one API token, without its secret",
+    needs: "admin",
+    params,
+    returns: tokenSchema,
+    answers: { 404: UNKNOWN },
+    run: ({ params, context }) => documentOf(knownToken(context.replica, params.id), context),
+  }),
+  operation({
+    at: "DELETE /v1/tokens/{id}",
+    summary: "Revoke an API token",
+    needs: "admin",
+    params,
+    answers: { 204: "The token was revoked. The values that it set are kept.", 404: UNKNOWN },
+    run: ({ params, caller, context }) =>
+      caller.change([revocationOf(knownToken(context.replica, params.id))]),
+  }),
+];
+
+/** The room, floor and expiry of a new token, as they are stored. Throws `Refused`. */
+function limitsOf({ role, room, floor, expires_at }: NewToken, context: FeatureContext) {
+  if ((room || floor) && role !== "use" && role !== "push") {
+    const detail = "Only tokens with the role use or push can be limited to a room or a floor.";
+    throw new Refused(422, detail, [{ place: ["role"], detail }]);
+  }
+
+  const expiresMs = expires_at ?? undefined;
+  if (expiresMs !== undefined && expiresMs <= officeNowMs(context)) {
+    const detail = "The expiry date is in the past. Choose a later one, or leave it out.";
+    throw new Refused(422, detail, [{ place: ["expires_at"], detail }]);
+  }
+
+  const roomKey = room && knownRoom(room, context.use(roomsFeature));
+  return { room: roomKey, floor: floor || undefined, expiresMs };
+}
+
+function knownToken(replica: Replica, id: string): TokenRow {
+  const found = currentTokens(replica).find(({ key }) => key === id);
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/tokens.`);
+  return found;
+}
+
+function revocationOf({ key, value: { name } }: TokenRow): Change {
+  return revokedTokenTable.change(key, { name });
+}
+
+function documentOf({ key, value }: TokenRow, context: FeatureContext): TokenDocument {
+  const { name, role, room, floor, expiresMs, created } = value;
+  return {
+    id: key,
+    name,
+    role,
+    room: room ?? null,
+    floor: floor ?? null,
+    expires_at: expiresMs === undefined ? null : instant(expiresMs),
+    is_expired: expiresMs !== undefined && expiresMs <= officeNowMs(context),
+    ...creationDocument(created),
+  };
+}

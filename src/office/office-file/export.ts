@@ -1,0 +1,53 @@
+import { type Values, withValue } from "#base/settings/values";
+import { officeSchema } from "#config/office-schema";
+import type { FeatureContext } from "#feature/feature";
+import { calendarTable } from "../calendars/tables.ts";
+import { officeDevices } from "../devices/devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { piName } from "../nodes/shared/pi-name.ts";
+import { chosenSensorTable, roomTable } from "../rooms/tables.ts";
+import { thermostatTable } from "../rooms/targets/tables.ts";
+import { settingsDocument } from "../settings/view.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+
+/** The office file. It has every section, so that an import with `prune` covers all of them. */
+export function exportOffice(context: FeatureContext): Values {
+  const { replica, use } = context;
+  const pis = use(nodesFeature).list();
+  const devices = [...officeDevices(replica).values()].map(({ id, pi, settings }) => [
+    id,
+    { ...settings, pi: piName(pis, pi) },
+  ]);
+
+  return {
+    ...Object.fromEntries(Object.keys(officeSchema.entries).map((section) => [section, {}])),
+    ...settingsDocument(replica, "administrator").values,
+    rooms: exportRooms(context),
+    devices: Object.fromEntries(devices),
+  };
+}
+
+function exportRooms({ replica, use }: FeatureContext): Values {
+  const existing = roomTable.rows(replica).filter(({ value }) => !value.deleted);
+  let rooms: Values = Object.fromEntries(existing.map(({ key, value }) => [key, value]));
+
+  // A target alone switches a thermostat on, and the file has no targets.
+  for (const { room, mode } of use(thermostatsFeature).all()) {
+    if (mode !== "off") rooms = withValue(rooms, [room, "thermostat", "mode"], mode);
+  }
+  for (const { key, value } of thermostatTable.rows(replica)) {
+    rooms = withValue(rooms, [key.room, "thermostat", key.field], value);
+  }
+
+  // A room's choice outlives its sensor, and an import would refuse it.
+  for (const { key, value } of chosenSensorTable.rows(replica)) {
+    if (!officeDevices(replica).has(deviceOfSensor(value))) continue;
+    rooms = withValue(rooms, [key.room, "sensors", key.kind], value);
+  }
+
+  for (const { key } of calendarTable.rows(replica)) {
+    rooms = withValue(rooms, [key.room, "calendar"], "(set)");
+  }
+  return rooms;
+}

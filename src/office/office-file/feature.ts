@@ -1,0 +1,69 @@
+// Office file: exports and imports the settings, rooms and devices as one document, for example to
+// keep them in git or to manage them with Ansible.
+//
+// It has no tables. An import only changes those of other features, so nothing is lost when a Pi
+// dies. An import that was interrupted can simply be repeated.
+
+import * as v from "valibot";
+import type { Feature } from "#feature/feature";
+import { optionalField } from "#feature/fields";
+import { operation } from "#feature/operation";
+import { exportOffice } from "./export.ts";
+import { importChanges, rethrowWithKeysOfFile } from "./import.ts";
+import * as schemas from "./schemas.ts";
+
+/** This is enough for 1,000 devices and 1,000 rules. */
+const FILE_BYTES_MAX = 2 * 1024 * 1024;
+
+const yesOrNo = v.picklist(["yes", "no"], "Use yes or no.");
+
+export const officeFileFeature: Feature<object> = {
+  tag: "Office settings",
+  schemas,
+  operations: [
+    operation({
+      at: "GET /v1/office-file",
+      summary: "Export the settings, rooms and devices, without secrets",
+      needs: "admin",
+      returns: schemas.officeFileDocumentSchema,
+      run: ({ context }) => exportOffice(context),
+    }),
+    operation({
+      at: "PUT /v1/office-file",
+      summary: "Import settings, rooms and devices. Only what differs is stored",
+      needs: "admin",
+      query: v.strictObject({
+        dry_run: optionalField(
+          yesOrNo,
+          "yes: check the file and list the changes, but store nothing.",
+        ),
+        prune: optionalField(
+          yesOrNo,
+          "yes: also remove what is missing from a section of the file.",
+        ),
+      }),
+      body: schemas.officeFileDocumentSchema,
+      bodyBytesMax: FILE_BYTES_MAX,
+      returns: schemas.importResultSchema,
+      answers: {
+        200: "The changes that were stored, or that a dry run would store.",
+        409: "Two devices or rooms conflict, so nothing was changed.",
+        422: "The file has mistakes, so nothing was changed. `errors` has the keys of each one.",
+      },
+      run: async ({ query, body, caller, context }) => {
+        const changes = importChanges(context, body, query.prune === "yes" ? "remove" : "keep");
+        const done = query.dry_run === "yes" ? caller.check(changes) : caller.change(changes);
+        await done.catch(rethrowWithKeysOfFile);
+
+        return {
+          changed: changes.length > 0,
+          changes: changes.map(({ key, value }) => ({
+            key,
+            action: value === undefined ? ("remove" as const) : ("set" as const),
+          })),
+        };
+      },
+    }),
+  ],
+  create: () => ({}),
+};

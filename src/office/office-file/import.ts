@@ -1,0 +1,264 @@
+// Compares an office file with the office, and builds the changes that make the office match it.
+
+import type { Change } from "#base/change";
+import { parseNodeId } from "#base/id";
+import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
+import {
+  isMapping,
+  itemName,
+  mappingOf,
+  patchBetween,
+  secretHint,
+  type Values,
+  valueAt,
+} from "#base/settings/values";
+import { unknownName } from "#base/text/nearest";
+import { roomKey } from "#base/text/room-name";
+import { type ConfigMistake, findProblems, removeEmptyKeys } from "#config/check";
+import { officeFileSchema } from "#config/office-schema";
+import type { FeatureContext } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import { deviceSchema } from "#firmware-bridge/catalogue";
+import { calendarChange } from "../calendars/changes.ts";
+import { calendarTable } from "../calendars/tables.ts";
+import { deviceChange, enteredDeviceChanges, removalChanges } from "../devices/changes.ts";
+import { officeDevices } from "../devices/devices.ts";
+import type { DeviceSettings } from "../devices/schemas.ts";
+import { DEVICE_ID_PATTERN, deviceOfSensor } from "../devices/shared/device-id.ts";
+import { deviceTable } from "../devices/tables.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { piName } from "../nodes/shared/pi-name.ts";
+import { sensorChoice } from "../rooms/changes.ts";
+import { chosenSensorTable, roomTable } from "../rooms/tables.ts";
+import { thermostatTable } from "../rooms/targets/tables.ts";
+import { settingChanges } from "../settings/changes.ts";
+import { canBeSecret } from "../settings/secrets.ts";
+import { settingsDocument } from "../settings/view.ts";
+import { exportOffice } from "./export.ts";
+
+/** Whether to remove the things that a section of the file does not list. */
+type Unlisted = "keep" | "remove";
+
+/** A response lists at most this many mistakes. */
+const MISTAKES_MAX = 100;
+const CONNECTION_SECTIONS = /^(?:announce|chat|influx|mqtt)$/;
+
+/**
+ * Returns the changes that make the office match a file, and none for values that already do.
+ * Throws `Refused` with 422 and all mistakes that it can find in the file. Conflicts between values
+ * are only found when the changes are checked.
+ */
+export function importChanges(context: FeatureContext, file: Values, unlisted: Unlisted): Change[] {
+  const now = exportOffice(context);
+  removeEmptyKeys(officeFileSchema, file);
+  // A connection is checked later, as a whole, because the file can leave out its secrets.
+  const mistakes = findProblems(officeFileSchema, file).filter(
+    ({ keys, isUnknownKey }) => isUnknownKey || !CONNECTION_SECTIONS.test(String(keys[0])),
+  );
+  mistakes.push(...missingSecrets(file, now));
+
+  const { rooms, devices, ...settings } = file;
+  const prunesDevices = unlisted === "remove" && devices !== undefined;
+  const prunesRooms = unlisted === "remove" && rooms !== undefined;
+  const deviceIds = Object.keys({
+    ...mappingOf(devices),
+    ...(!prunesDevices && Object(now.devices)),
+  });
+  const wanted = [
+    ...deviceChanges(context, mappingOf(devices), mistakes),
+    ...roomChanges(mappingOf(rooms), deviceIds, mistakes),
+  ];
+  if (mistakes.length > 0) throw refusal(422, mistakes.map(inputMistake));
+
+  const listed = new Set(wanted.map(({ key }) => key));
+  const differing = wanted.filter((change) => !isAsExported(change, now, context));
+  const changes = [
+    ...changedSettings(context, settings, unlisted),
+    ...(prunesDevices ? deviceRemovals(context, listed) : []),
+    ...(prunesRooms ? roomRemovals(context, listed) : []),
+    ...adoptions(context, differing),
+    ...differing,
+  ];
+  return changes.filter((change) => !isStored(context, change));
+}
+
+/** The placeholders of secrets that this office does not have, as in the file of another office. */
+function missingSecrets(file: Values, now: Values, path: readonly string[] = []): ConfigMistake[] {
+  return Object.entries(file).flatMap(([name, value]) => {
+    const keys = [...path, name];
+    // No secret is deeper than `rooms.ROOM.calendar` or `chat.slack.token`.
+    if (isMapping(value)) return keys.length < 3 ? missingSecrets(value, now, keys) : [];
+
+    const isSecret = name === "calendar" || (keys[0] !== "devices" && canBeSecret(keys.join(".")));
+    if (!isSecret || secretHint(value) === undefined || value === valueAt(now, keys)) return [];
+
+    const message = "exports leave out secrets, and this office lacks this one: enter it here";
+    return { keys, message, ...reason("secret-gone") };
+  });
+}
+
+function changedSettings(context: FeatureContext, settings: Values, unlisted: Unlisted): Change[] {
+  const now = settingsDocument(context.replica, "administrator");
+  // A rule or an announcement in the file is complete, so the fields that it lacks are removed.
+  const items = {
+    advice: within(now.values.advice, settings.advice),
+    announce: within(now.values.announce, settings.announce),
+  };
+  const before = unlisted === "remove" ? within(now.values, settings) : items;
+
+  const newName = itemName(context.clock.wallMs(), context.random.next());
+  return settingChanges(now, patchBetween(before, settings) ?? {}, newName);
+}
+
+/** The part of a mapping whose keys another mapping has too. */
+function within(all: unknown, other: unknown): Values {
+  const shared = Object.entries(mappingOf(all)).filter(([key]) => key in mappingOf(other));
+  return Object.fromEntries(shared);
+}
+
+function deviceChanges(context: FeatureContext, devices: Values, mistakes: ConfigMistake[]) {
+  const pis = context.use(nodesFeature).list();
+  const idsByName = new Map(pis.map(({ id }) => [piName(pis, id), id]));
+
+  return Object.entries(devices).flatMap(([id, entry]) => {
+    const { password, ...given } = mappingOf(entry);
+    const add = (keys: readonly unknown[], message: string) =>
+      mistakes.push({ keys: ["devices", id, ...keys], message });
+    if (!DEVICE_ID_PATTERN.test(id)) add([], 'an id has up to 40 of a-z, 0-9, "-" and "_"');
+    if (typeof (password ?? "") !== "string") add(["password"], "it must be text in quotes");
+
+    const wantedPi = typeof given.pi === "object" ? "" : String(given.pi ?? "");
+    const pi = idsByName.get(wantedPi) ?? parseNodeId(wantedPi);
+    if (pi === undefined) add(["pi"], unknownName("Pi", wantedPi, [...idsByName.keys()]));
+
+    const settings: Record<string, unknown> = { name: id, ...given, pi: pi ?? context.self };
+    removeEmptyKeys(deviceSchema, settings);
+    for (const { keys, message } of findProblems(deviceSchema, settings)) add(keys, message);
+    if (typeof settings.room === "string") settings.room = roomKey(settings.room);
+
+    const hasPassword = typeof password === "string" && secretHint(password) === undefined;
+    return enteredDeviceChanges(id, settings as DeviceSettings, hasPassword ? password : undefined);
+  });
+}
+
+function roomChanges(rooms: Values, deviceIds: readonly string[], mistakes: ConfigMistake[]) {
+  return Object.entries(rooms).flatMap(([room, entry]): Change[] => {
+    const { sensors, thermostat, calendar, ...place } = mappingOf(entry);
+    const parts: Change[] = [];
+
+    for (const [kind, sensor] of Object.entries(mappingOf(sensors))) {
+      if (typeof sensor !== "string") continue;
+
+      const id = deviceOfSensor(sensor);
+      const keys = ["rooms", room, "sensors", kind];
+      if (!deviceIds.includes(id))
+        mistakes.push({ keys, message: unknownName("device", id, deviceIds) });
+      parts.push(sensorChoice(room, kind, sensor));
+    }
+    for (const [field, value] of Object.entries(mappingOf(thermostat))) {
+      parts.push({ key: `${thermostatTable.name}/${room}/${field}`, value });
+    }
+    if (typeof calendar === "string") parts.push(calendarChange(room, calendar));
+
+    // YAML reads a floor such as 2 as a number.
+    const fields = Object.entries(place).map(([field, value]) => [
+      field,
+      typeof value === "number" ? String(value) : value,
+    ]);
+    // A room that has nothing else only exists through its own row.
+    const needsRow = fields.length > 0 || parts.length === 0;
+    return needsRow ? [roomTable.change(room, Object.fromEntries(fields)), ...parts] : parts;
+  });
+}
+
+function deviceRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>): Change[] {
+  return [...officeDevices(replica).keys()]
+    .filter((id) => !listed.has(deviceTable.entryKey(id)))
+    .flatMap(removalChanges);
+}
+
+function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>): Change[] {
+  const rooms = roomTable.rows(replica).filter(({ value }) => !value.deleted);
+  // Without its mode, a thermostat that is off would start.
+  const thermostats = thermostatTable.rows(replica).filter(({ key }) => key.field !== "mode");
+  const removals = [
+    ...rooms.map(({ key }) => roomTable.change(key)),
+    ...thermostats.map(({ key }) => thermostatTable.change(key)),
+    ...chosenSensorTable.rows(replica).map(({ key }) => chosenSensorTable.change(key)),
+    ...calendarTable.rows(replica).map(({ key }) => calendarTable.change(key)),
+  ];
+  return removals.filter(({ key }) => !listed.has(key));
+}
+
+/** Adopts the sensors that a Pi uses by itself, because a room can only choose an adopted one. */
+function adoptions({ replica }: FeatureContext, changes: readonly Change[]): Change[] {
+  const chosen = chosenSensorTable
+    .writtenBy(changes)
+    .map(({ value = "" }) => deviceOfSensor(value));
+  const written = new Set(changes.map(({ key }) => key));
+  return [...officeDevices(replica).values()]
+    .filter(({ id, isAdopted }) => !isAdopted && chosen.includes(id))
+    .map(({ id, settings }) => deviceChange(id, settings))
+    .filter(({ key }) => !written.has(key));
+}
+
+/**
+ * Whether an export would show the value of a change. Such a value need not be stored in this form:
+ * it can be a placeholder, or the settings of a sensor that a Pi has found.
+ */
+function isAsExported({ key, value }: Change, now: Values, { replica }: FeatureContext): boolean {
+  const device = officeDevices(replica).get(deviceTable.keyOf(key) ?? "");
+  return isSame(value, device?.settings ?? valueAt(now, keysInFile(key.split("/"))));
+}
+
+function isStored({ mesh, replica }: FeatureContext, { key, value }: Change): boolean {
+  const winner = mesh.tables.registerOf(key)?.winner(replica, key);
+  // A sensor that a Pi uses by itself has no row, and it takes a stored deletion to remove it.
+  if (winner === undefined) return value === undefined && !deviceTable.has(key);
+  return isSame(winner.value, value);
+}
+
+/** Whether two values are the same JSON, in any order of keys. */
+function isSame(left: unknown, right: unknown): boolean {
+  return patchBetween({ value: left }, { value: right }, 1) === undefined;
+}
+
+/** Throws an error from checking the changes again, with the keys of the file as its places. */
+export function rethrowWithKeysOfFile(error: unknown): never {
+  if (!(error instanceof Refused) || error.errors === undefined) throw error;
+
+  const mistakes = error.errors.map((one) => ({ ...one, place: keysInFile(one.place) }));
+  throw refusal(error.status, mistakes);
+}
+
+function refusal(status: number, mistakes: readonly InputMistake[]): Refused {
+  const [first = ""] = mistakes.map(mistakeLine);
+  const detail = `The file has mistakes, so nothing was changed. The first one is: ${first}`;
+  return new Refused(status, detail, mistakes.slice(0, MISTAKES_MAX));
+}
+
+function inputMistake({ keys, message, isUnknownKey: _, ...why }: ConfigMistake): InputMistake {
+  return { place: keys.map(String), detail: message, ...why };
+}
+
+/** The keys in the file for a place in a change, which starts with the parts of its key. */
+function keysInFile(place: readonly string[]): readonly string[] {
+  const [table, id = "", ...rest] = place;
+  switch (table) {
+    case "setting":
+      return [...id.split("."), ...rest];
+    case "device":
+      return ["devices", id, ...rest];
+    case "device-password":
+      return ["devices", id, "password"];
+    case "room":
+      return ["rooms", id, ...rest];
+    case "chosen-sensor":
+      return ["rooms", id, "sensors", ...rest];
+    case "calendar":
+    case "thermostat":
+      return ["rooms", id, table, ...rest];
+    default:
+      return place;
+  }
+}

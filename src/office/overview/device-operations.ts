@@ -1,0 +1,128 @@
+// Adds, changes and removes devices. A device can name a new room, which is then added too.
+
+import * as v from "valibot";
+import { mappingOf, mergePatch, type Values } from "#base/settings/values";
+import { described, textParameter } from "#feature/fields";
+import { type Call, type Operation, operation, Refused } from "#feature/operation";
+import {
+  enteredDeviceChanges,
+  newDeviceId,
+  RESERVED_DEVICE_IDS,
+  removalChanges,
+} from "../devices/changes.ts";
+import { officeDevices } from "../devices/devices.ts";
+import { devicesFeature } from "../devices/feature.ts";
+import {
+  deviceDetails,
+  deviceVersion,
+  knownDevice,
+  NO_SUCH_DEVICE,
+} from "../devices/operations.ts";
+import {
+  type DeviceSettings,
+  deviceBody,
+  deviceDetailsSchema,
+  devicePatchBody,
+  newDeviceBody,
+} from "../devices/schemas.ts";
+import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { findNode } from "../nodes/operations.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { existingOrAdded } from "../rooms/room-life.ts";
+
+const tag = "Devices";
+const params = v.object({
+  id: described(
+    v.pipe(
+      textParameter("desk"),
+      v.regex(DEVICE_ID_PATTERN, 'An id has up to 40 lower-case letters, digits, "-" and "_".'),
+    ),
+    "The id of a device.",
+  ),
+});
+const CONFLICT = "Another device already uses this pin, address or relay.";
+const INVALID = "A setting is invalid. `errors` says which one.";
+
+export const deviceWriteOperations: readonly Operation[] = [
+  operation({
+    at: "POST /v1/devices",
+    tag,
+    summary: "Add a device",
+    needs: "admin",
+    body: newDeviceBody,
+    returns: deviceDetailsSchema,
+    location: ({ id }) => `/v1/devices/${id}`,
+    answers: { 201: "The new device.", 409: `The id is taken. Or: ${CONFLICT}`, 422: INVALID },
+    run: (call) => {
+      const devices = officeDevices(call.context.replica);
+      // Some platforms have a setting that is called `id`, so the device's own is `device_id`.
+      const { device_id: id = newDeviceId(call.body.name, devices.keys()), ...given } = call.body;
+      if (devices.has(id)) {
+        throw new Refused(409, `A device with the id "${id}" already exists. Choose another id.`);
+      }
+      return saveDevice(call, id, given);
+    },
+  }),
+  operation({
+    at: "PUT /v1/devices/{id}",
+    tag,
+    summary: "Replace all settings of a device, or add a device with this id",
+    needs: "admin",
+    params,
+    body: deviceBody,
+    returns: deviceDetailsSchema,
+    versionOf: deviceVersion,
+    answers: { 200: "The device.", 201: "The new device.", 409: CONFLICT, 422: INVALID },
+    run: (call) => saveDevice(call, call.params.id, call.body),
+  }),
+  operation({
+    at: "PATCH /v1/devices/{id}",
+    tag,
+    summary: "Change some settings of a device with a JSON Merge Patch",
+    needs: "admin",
+    params,
+    body: devicePatchBody,
+    returns: deviceDetailsSchema,
+    versionOf: deviceVersion,
+    answers: { 200: "The device.", 404: NO_SUCH_DEVICE, 409: CONFLICT, 422: INVALID },
+    run: (call) => {
+      const { id, settings } = knownDevice(call.context.replica, call.params.id);
+      const { password, ...patch } = call.body;
+      return saveDevice(call, id, { ...mappingOf(mergePatch(settings, patch)), password });
+    },
+  }),
+  operation({
+    at: "DELETE /v1/devices/{id}",
+    tag,
+    summary: "Remove a device. If a Pi still finds it, it is listed as discovered again",
+    needs: "admin",
+    params,
+    versionOf: deviceVersion,
+    answers: { 204: "The device was removed.", 404: NO_SUCH_DEVICE },
+    run: ({ params, caller, context }) =>
+      caller.change(removalChanges(knownDevice(context.replica, params.id).id)),
+  }),
+];
+
+/** Stores the settings of a device, after resolving the names of its Pi and its room. */
+async function saveDevice({ caller, context }: Call, id: string, given: Values) {
+  const { replica, use, self } = context;
+  const { password, ...settings } = given;
+  if (RESERVED_DEVICE_IDS.includes(id)) {
+    throw new Refused(422, `The id "${id}" is reserved. Choose another id.`);
+  }
+
+  // An unknown Pi is reported together with other invalid settings.
+  const wantedPi = settings.pi ?? officeDevices(replica).get(id)?.pi ?? self;
+  const pi = findNode(String(wantedPi), use(nodesFeature))?.id ?? wantedPi;
+  const place =
+    typeof settings.room === "string"
+      ? existingOrAdded(settings.room, use(roomsFeature))
+      : undefined;
+  const resolved = { ...settings, pi, ...(place && { room: place.room }) } as DeviceSettings;
+
+  const changes = enteredDeviceChanges(id, resolved, password as string | null | undefined);
+  await caller.change([...(place?.changes ?? []), ...changes]);
+  return deviceDetails(use(devicesFeature), id, caller);
+}

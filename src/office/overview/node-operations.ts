@@ -1,0 +1,36 @@
+import { type Operation, operation } from "#feature/operation";
+import { nodesFeature } from "../nodes/feature.ts";
+import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
+import { nodeBody, nodeDocument, nodeSchema } from "../nodes/schemas.ts";
+import { piTable } from "../nodes/tables.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { existingOrAdded } from "../rooms/room-life.ts";
+
+export const nodeWriteOperations: readonly Operation[] = [
+  operation({
+    at: "PATCH /v1/nodes/{id}",
+    tag: "Pis",
+    summary: "Rename a Pi, or move it to another room",
+    needs: "admin",
+    params: nodeParams,
+    body: nodeBody,
+    returns: nodeSchema,
+    answers: {
+      200: "The Pi. A Pi that is offline takes its new name and room when it is back.",
+      404: NO_SUCH_NODE,
+      409: "Another running Pi has this name.",
+    },
+    run: async ({ params, body, caller, context: { replica, use } }) => {
+      const node = knownNode(params.id, use(nodesFeature));
+      const place = body.room ? existingOrAdded(body.room, use(roomsFeature)) : undefined;
+      const value = {
+        ...piTable.get(replica, node.id),
+        ...(body.name && { name: body.name }),
+        ...(place && { room: place.room }),
+      };
+
+      await caller.change([...(place?.changes ?? []), piTable.change(node.id, value)]);
+      return { ...nodeDocument(node), ...value } as ReturnType<typeof nodeDocument>;
+    },
+  }),
+];

@@ -1,0 +1,38 @@
+// What visitors and API tokens may change in a room.
+
+import { permission, type Requester } from "#feature/permission";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { isVisitorTarget } from "../settings/shared/visitor-targets.ts";
+import { configuredRoomsTable, roomTable, targetTable } from "./tables.ts";
+import { thermostatTable } from "./targets/tables.ts";
+
+/** Whether a caller has the role "use", and is not limited to another room or floor. */
+export function mayUseRoom(requester: Requester, room: string, replica: Replica): boolean {
+  const { role, floor } = requester;
+  if (role !== "use" || (requester.room ?? room) !== room) return false;
+  return floor === undefined || floorsOf(replica, room).includes(floor);
+}
+
+export const roomPermissions = [
+  permission(targetTable, ({ key, value }, requester, replica) => {
+    if (value === undefined || !mayUseRoom(requester, key.room, replica)) return false;
+    return requester.kind === "token" || isVisitorTarget(key.kind, value.value);
+  }),
+
+  permission(thermostatTable, ({ key, value }, requester, replica) => {
+    if (value === undefined || key.field === "hours") return false;
+    if (!mayUseRoom(requester, key.room, replica)) return false;
+    return (
+      requester.kind === "token" || key.field === "mode" || isVisitorTarget("temperature", value)
+    );
+  }),
+];
+
+/** The floor that an administrator set, or else those in the configuration of the Pis. */
+function floorsOf(replica: Replica, room: string): readonly (string | undefined)[] {
+  const set = roomTable.get(replica, room);
+  if (set !== undefined) return [set.floor];
+
+  const configured = configuredRoomsTable.rows(replica).flatMap(({ value }) => value.rooms);
+  return configured.filter((one) => one.room === room).map(({ floor }) => floor);
+}

@@ -1,0 +1,121 @@
+// The floor plans: a picture for each floor, and the places of the rooms on it.
+
+import { base64 } from "@scure/base";
+import * as v from "valibot";
+import { itemName } from "#base/settings/values";
+import { roomParameter } from "#feature/fields";
+import { Encoded, type Operation, operation, Refused } from "#feature/operation";
+import { pictureChanges, pictureSlot, placeChange } from "../changes.ts";
+import type { Rooms } from "../office-rooms.ts";
+import { knownRoom } from "../room-of-request.ts";
+import { pictureBody, placeBody, planPictureSchema, planSchema } from "../schemas.ts";
+import { floorKey } from "../shared/floor-key.ts";
+import { PICTURE_BYTES_MAX, PICTURES_MAX } from "../shared/plan-limits.ts";
+import { picturePartTable, pictureTable, placeTable } from "../tables.ts";
+import { pictureBytes, planPictures } from "./pictures.ts";
+
+/** An SVG picture can neither run scripts nor load anything. */
+const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+const NO_ROOM = "Unknown room.";
+const ofRoom = v.object({ room: roomParameter });
+
+export const planOperations: readonly Operation<Rooms>[] = [
+  operation({
+    at: "GET /v1/plan",
+    summary: "The picture of each floor, and the places of the rooms on them",
+    returns: planSchema,
+    run: ({ context: { replica } }) => ({
+      pictures: planPictures(replica),
+      places: Object.fromEntries(placeTable.rows(replica).map(({ key, value }) => [key, value])),
+    }),
+  }),
+  operation({
+    at: "GET /v1/plan/pictures/{id}",
+    summary: "The picture of a floor's plan",
+    params: v.object({ id: v.pipe(v.string(), v.examples(["ground-floor"])) }),
+    returns: "image/*",
+    answers: { 404: "There is no such picture." },
+    run: ({ params, context: { replica } }) => {
+      const picture = planPictures(replica).find(({ id }) => id === params.id);
+      if (!picture) throw new Refused(404, "there is no such picture: see /v1/plan");
+      const headers = { "Cache-Control": "no-cache", "Content-Security-Policy": PICTURE_POLICY };
+      return new Encoded(picture.type, pictureBytes(replica, picture), { headers });
+    },
+  }),
+  operation({
+    at: "POST /v1/plan/pictures",
+    summary: "Upload the picture of a floor's plan, which replaces its previous one",
+    needs: "admin",
+    body: pictureBody,
+    bodyBytesMax: 96 * 1024,
+    returns: planPictureSchema,
+    location: ({ id }) => `/v1/plan/pictures/${id}`,
+    answers: {
+      201: "The new picture.",
+      409: "Too many other floors have a picture.",
+      422: "The picture is not in base64, is empty or is too large.",
+    },
+    run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
+      const { replica, clock, random } = context;
+      const bytes = decodePicture(data);
+      const slot = pictureSlot(planPictures(replica), floor, rooms.list().map(floorKey));
+      if (slot === undefined) {
+        throw new Refused(409, `Only ${PICTURES_MAX} floors can have a picture. Delete one first.`);
+      }
+
+      const picture = { slot, id: itemName(clock.wallMs(), random.next()), floor, type };
+      await caller.change(pictureChanges(picture, bytes));
+      return picture;
+    },
+  }),
+  operation({
+    at: "DELETE /v1/plan/pictures/{id}",
+    summary: "Delete the picture of a floor's plan",
+    needs: "admin",
+    params: v.object({ id: v.pipe(v.string(), v.examples(["ground-floor"])) }),
+    answers: { 204: "The picture was deleted.", 404: "There is no such picture." },
+    run: ({ params, caller, context: { replica } }) => {
+      const picture = planPictures(replica).find(({ id }) => id === params.id);
+      if (!picture) throw new Refused(404, "there is no such picture: see /v1/plan");
+
+      const parts = picturePartTable.rows(replica).filter(({ key }) => key.slot === picture.slot);
+      return caller.change([
+        pictureTable.change(picture.slot),
+        ...parts.map(({ key }) => picturePartTable.change(key)),
+      ]);
+    },
+  }),
+  operation({
+    at: "PUT /v1/plan/places/{room}",
+    summary: "Place a room on the plan of its floor",
+    needs: "admin",
+    params: ofRoom,
+    body: placeBody,
+    answers: { 204: "The room was placed.", 404: NO_ROOM },
+    run: ({ params, body, caller }, rooms) =>
+      caller.change([placeChange(knownRoom(params.room, rooms), body)]),
+  }),
+  operation({
+    at: "DELETE /v1/plan/places/{room}",
+    summary: "Take a room off the plan of its floor",
+    needs: "admin",
+    params: ofRoom,
+    answers: { 204: "The room is no longer on the plan.", 404: NO_ROOM },
+    run: ({ params, caller }, rooms) => caller.change([placeChange(knownRoom(params.room, rooms))]),
+  }),
+];
+
+/** Throws `Refused` unless the text is a picture of an allowed size in base64. */
+function decodePicture(data: string): Uint8Array {
+  let bytes: Uint8Array;
+  try {
+    bytes = base64.decode(data.replace(/\s/g, ""));
+  } catch {
+    throw new Refused(422, "The picture's data is not valid base64.");
+  }
+
+  if (bytes.length === 0 || bytes.length > PICTURE_BYTES_MAX) {
+    throw new Refused(422, `The picture must have between 1 and ${PICTURE_BYTES_MAX} bytes.`);
+  }
+  return bytes;
+}

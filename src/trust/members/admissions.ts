@@ -1,0 +1,73 @@
+import type { NodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import { err, ok, type Result } from "#base/result";
+import type { Service } from "#base/service";
+import type { NodeContext } from "#mesh/node-context";
+import type { OpenedTrust } from "../open-trust.ts";
+import { isPermitFor, issueCredential, type Permit } from "./credential.ts";
+import { stateOf, usersOf } from "./join-codes.ts";
+import { admittedTable, joinCodeTable, STAYING_MAX } from "./tables.ts";
+
+export const JOIN_REFUSALS = ["unknown", "expired", "used-up", "revoked", "removed"] as const;
+/** "busy": this member can't admit a Pi now, but another one may. */
+export type JoinRefusal = (typeof JOIN_REFUSALS)[number] | "busy";
+
+/** Admits the Pis that prove a join code, and reports if the office refuses this Pi itself. */
+export class Admissions implements Service {
+  constructor(
+    private readonly context: NodeContext,
+    private readonly trust: OpenedTrust,
+  ) {}
+
+  /**
+   * Gives a credential to a Pi that has proved its key. The use of the code is then on the disk.
+   */
+  admit(node: NodeId, permit: Permit): Result<Uint8Array, JoinRefusal> {
+    const { context } = this;
+    const { replica, self, log } = context;
+    const { mesh, signer, identity } = this.trust;
+    if (replica.isRetired(node)) return err("removed");
+
+    const code = joinCodeTable.rows(replica).find(({ value }) => value.publicKey === permit.code);
+    if (code === undefined || !isPermitFor(node, permit, mesh.key)) return err("unknown");
+
+    // A Pi asks again if the answer got lost, so its own earlier use does not count.
+    const users = usersOf(replica, code.key);
+    users.delete(node);
+    const state = stateOf(context, code, users.size);
+    if (state !== "open") return err(state);
+
+    // A removal of this Pi must have room to list all the Pis that it has admitted.
+    const admissions = admittedTable.rows(replica).filter(({ key }) => key.node !== node);
+    if (admissions.filter(({ key }) => key.admitter === self).length >= STAYING_MAX) {
+      return err("busy");
+    }
+
+    const known = new Set([
+      ...admissions.map(({ key }) => key.node),
+      ...[...replica.origins()].map(({ origin }) => origin),
+      ...replica.retiredNodes(),
+    ]);
+    const admitter = { office: mesh.id, signer, credential: identity.credential };
+    const credential = issueCredential(admitter, node, permit.names, known.size + 1);
+    if (credential === undefined || !mesh.admits(node, credential)) return err("busy");
+
+    const recorded = admittedTable.set(context, { node, admitter: self }, { code: code.key });
+    if (!recorded.ok) return err("busy");
+
+    log.write("info", "admitted a Pi", { name: permit.names[0] ?? "" });
+    return ok(credential);
+  }
+
+  faults(): readonly Fault[] {
+    const { mesh, replica, self } = this.context;
+    const { mesh: office, identity } = this.trust;
+    if (mesh.isForgotten) return [];
+
+    // The only Pi of an office is refused by the Pis of other offices, which is no fault.
+    const isFirst = office.credentialOf(self)?.chain.length === 1;
+    const isOnlyPi = isFirst && [...replica.origins()].length <= 1;
+    const isRefused = (mesh.isRefused && !isOnlyPi) || !office.admits(self, identity.credential);
+    return isRefused ? [fault("pi-refused")] : [];
+  }
+}

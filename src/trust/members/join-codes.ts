@@ -1,0 +1,160 @@
+import * as v from "valibot";
+import type { Change } from "#base/change";
+import type { NodeId } from "#base/id";
+import { DAY_MS } from "#base/time/time";
+import { instant, list, textParameter } from "#feature/fields";
+import { type Operation, operation, Refused } from "#feature/operation";
+import type { NodeContext } from "#mesh/node-context";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { creationBy, creationDocument, newId, officeNowMs } from "#office/access/credentials";
+import { EXAMPLE_ID } from "#office/access/schemas";
+import { removedAdministratorTable, tokenTable } from "#office/access/tables";
+import { wallMsForEnds } from "#office/nodes/office-clock";
+import { identityOfSeed } from "../keys/identity.ts";
+import { encodeJoinCode, SECRET_BYTES, seedOf, tagOf } from "./join-code.ts";
+import {
+  type JoinCodeDocument,
+  joinCodeSchema,
+  newJoinCodeBody,
+  newJoinCodeSchema,
+} from "./schemas.ts";
+import { admittedTable, joinCodeTable, revokedCodeTable } from "./tables.ts";
+
+type CodeRow = ReturnType<typeof joinCodeTable.rows>[number];
+
+/** The Pis that were admitted with a code, including those that were removed or never started. */
+export function usersOf(replica: Replica, code: string): Set<NodeId> {
+  const admissions = admittedTable.rows(replica).filter(({ value }) => value.code === code);
+  return new Set(admissions.map(({ key }) => key.node));
+}
+
+/** Whether a join code still admits a Pi after `used` others, and if not, why. */
+export function stateOf(
+  context: NodeContext,
+  { key, value }: CodeRow,
+  used: number,
+): JoinCodeDocument["state"] {
+  if (revokedCodeTable.get(context.replica, key)) return "revoked";
+  if (used >= value.uses) return "used-up";
+  return wallMsForEnds(context) >= value.expiresMs ? "expired" : "open";
+}
+
+/** The join codes that have not been revoked, including expired and used ones. */
+export function unrevokedCodes(replica: Replica): CodeRow[] {
+  return joinCodeTable.rows(replica).filter(({ key }) => !revokedCodeTable.get(replica, key));
+}
+
+/**
+ * Throws `Refused` with 422 if the removal of an administrator keeps anything but their own API
+ * tokens and join codes. A mistyped id would otherwise revoke the intended one for good.
+ */
+export function checkKeptIds(changes: readonly Change[], replica: Replica): void {
+  for (const { key, value } of removedAdministratorTable.writtenBy(changes)) {
+    const wrong = value?.kept.find((id) => {
+      const row = tokenTable.get(replica, id) ?? joinCodeTable.get(replica, id);
+      return row?.created.administrator !== key;
+    });
+    if (wrong === undefined) continue;
+
+    const detail =
+      `This administrator created no API token or join code with the id "${wrong}", so nothing ` +
+      "was removed. Correct the ids to keep, and try again.";
+    throw new Refused(422, detail);
+  }
+}
+
+/** Revokes the join codes of the administrators that some changes remove, unless they are kept. */
+export function impliedRevocations(changes: readonly Change[], replica: Replica): Change[] {
+  return removedAdministratorTable.writtenBy(changes).flatMap((removal) =>
+    unrevokedCodes(replica)
+      .filter(({ value }) => value.created.administrator === removal.key)
+      .filter(({ key }) => !removal.value?.kept.includes(key))
+      .map(({ key }) => revokedCodeTable.change(key, true)),
+  );
+}
+
+const params = v.object({ id: textParameter(EXAMPLE_ID) });
+const UNKNOWN = "There is no join code with this id.";
+
+export const joinCodeOperations: readonly Operation[] = [
+  operation({
+    at: "GET /v1/join-codes",
+    summary: "List the join codes, without their secrets",
+    needs: "admin",
+    returns: list(joinCodeSchema),
+    run: ({ context }) =>
+      joinCodeTable
+        .rows(context.replica)
+        .map((row) => documentOf(row, context))
+        .sort((left, right) => left.created_at.localeCompare(right.created_at)),
+  }),
+  operation({
+    at: "POST /v1/join-codes",
+    summary: "Create a join code, with which new Pis can join the office",
+    needs: "admin",
+    body: newJoinCodeBody,
+    returns: newJoinCodeSchema,
+    location: ({ id }) => `/v1/join-codes/${id}`,
+    answers: {
+      201: "The new join code. This is the only response that contains the code itself.",
+      422: "The expiry date is in the past.",
+    },
+    run: async ({ body, caller, context }) => {
+      const nowMs = officeNowMs(context);
+      const { uses = 1, expires_at: expiresMs = nowMs + DAY_MS } = body;
+      if (expiresMs <= nowMs) {
+        const detail = "The expiry date is in the past. Choose a later one, or leave it out.";
+        throw new Refused(422, detail, [{ place: ["expires_at"], detail }]);
+      }
+
+      const id = newId(context);
+      const secret = context.secrets.randomBytes(SECRET_BYTES);
+      const code = { secret, officeTag: tagOf(context.meshId) };
+      const publicKey = identityOfSeed(seedOf(code)).id;
+      const created = creationBy(context, caller);
+
+      await caller.change([joinCodeTable.change(id, { publicKey, uses, expiresMs, created })]);
+      return { ...documentOf(knownCode(context.replica, id), context), code: encodeJoinCode(code) };
+    },
+  }),
+  operation({
+    at: "GET /v1/join-codes/{id}",
+    summary: "Get one join code, without its secret",
+    needs: "admin",
+    params,
+    returns: joinCodeSchema,
+    answers: { 404: UNKNOWN },
+    run: ({ params, context }) => documentOf(knownCode(context.replica, params.id), context),
+  }),
+  operation({
+    at: "DELETE /v1/join-codes/{id}",
+    summary: "Revoke a join code",
+    needs: "admin",
+    params,
+    answers: { 204: "The code was revoked. The Pis that have joined with it stay.", 404: UNKNOWN },
+    run: async ({ params, caller, context: { replica } }) => {
+      const { key } = knownCode(replica, params.id);
+      if (revokedCodeTable.get(replica, key)) return;
+      await caller.change([revokedCodeTable.change(key, true)]);
+    },
+  }),
+];
+
+function knownCode(replica: Replica, id: string): CodeRow {
+  const found = joinCodeTable.row(replica, id);
+  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/join-codes.`);
+  return found;
+}
+
+function documentOf(row: CodeRow, context: NodeContext): JoinCodeDocument {
+  const { uses, expiresMs, created } = row.value;
+  const used = usersOf(context.replica, row.key).size;
+  return {
+    id: row.key,
+    uses,
+    used,
+    state: stateOf(context, row, used),
+    expires_at: instant(expiresMs),
+    ...creationDocument(created),
+  };
+}

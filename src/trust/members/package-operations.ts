@@ -1,0 +1,51 @@
+import * as v from "valibot";
+import { textOrEmpty } from "#base/optional-file";
+import { Encoded, type Operation, operation, Refused } from "#feature/operation";
+import { installerDocument } from "./installer.ts";
+import type { KeptPackage } from "./kept-package.ts";
+import { installerSchema, sha256Text } from "./schemas.ts";
+
+/** The package has this file if releases are set up. */
+const APT_SOURCE = "/etc/apt/sources.list.d/watercooler.sources";
+const PACKAGE_TYPE = "application/vnd.debian.binary-package";
+
+export const packageOperations: readonly Operation<{ keptPackage: KeptPackage }>[] = [
+  operation({
+    at: "GET /v1/installer",
+    summary: "From where another Pi can get Watercooler: the release, and this Pi's package",
+    needs: "admin",
+    returns: installerSchema,
+    answers: { 200: "The sources." },
+    run: async ({ headers, context }, { keptPackage }) =>
+      installerDocument({
+        pi: context.self,
+        aptSource: textOrEmpty(APT_SOURCE),
+        file: await keptPackage.find(),
+        urls: context.urls(),
+        host: String(headers.host),
+      }),
+  }),
+  operation({
+    at: "GET /v1/packages/{sha256}",
+    summary: "The package that this Pi runs, for a caller who knows its hash",
+    // A new Pi has no key yet, also in a closed office. Only administrators are told the hash.
+    needs: "nothing",
+    params: v.object({ sha256: v.pipe(sha256Text, v.examples(["0".repeat(64)])) }),
+    returns: PACKAGE_TYPE,
+    answers: {
+      200: "The file.",
+      404: "This Pi has no package with this hash.",
+      429: "This address has fetched it too often.",
+    },
+    run: async ({ params, caller }, { keptPackage }) => {
+      const file = await keptPackage.find();
+      if (file?.sha256 !== params.sha256) {
+        throw new Refused(404, "this Pi has no package with this hash: make a new line");
+      }
+      if (!keptPackage.countDownload(caller.ip ?? "")) {
+        throw new Refused(429, "too many downloads from this address: wait a minute");
+      }
+      return new Encoded(PACKAGE_TYPE, "", { file });
+    },
+  }),
+];

@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { type DocumentedOperation, documentedNode } from "./documented-node.ts";
+
+/** The lists whose items have no address of their own, and why. */
+const WITHOUT_ITEMS: Readonly<Record<string, string>> = {
+  "/v1/readings": "A reading is a measurement. The list has filters instead.",
+  "/v1/audit-log": "An event has no id, and newer events overwrite it.",
+  "/v1/outputs/{room}/{output}/receipts": "These are the events of one output.",
+  "/v1/history/segments": "This is a report on the stored history.",
+  "/v1/doctor/{pi}": "These are the lines of one report.",
+  "/v1/pins/{pi}": "This is one drawing of the 40 pins.",
+  "/v1/people/{person}/devices": "Each of these is a host in /v1/network.",
+  "/v1/connections": "This is a summary of /v1/settings.",
+  "/v1/prometheus/targets": "Prometheus defines this format.",
+};
+
+test("everything in a list or in a Location header can be fetched alone", async (context) => {
+  const { node, operations } = await documentedNode(context);
+  const reads = operations.filter(({ method }) => method === "GET");
+  const send = ({ method, target, body }: DocumentedOperation) =>
+    node.ask(target, { method, headers: { "content-type": "application/json" }, body: body ?? "" });
+
+  await context.test("each new resource is at its Location", async () => {
+    await node.addAdministrator({ name: "Nora", password: "correct horse battery staple" });
+    await node.send("PUT", "/v1/people/Ana/devices/3c:22:fb:01:02:03");
+    const lists = [
+      "sessions",
+      "administrators",
+      "tokens",
+      "join-codes",
+      "rooms",
+      "rules",
+      "devices",
+    ];
+
+    for (const list of [...lists, "plan/pictures"]) {
+      const creation = operations.find(({ name }) => name === `POST /v1/${list}`);
+      const reply = await send(creation ?? assert.fail(list));
+      assert.equal(reply?.status, 201, `${list}: ${await reply?.text()}`);
+
+      const location = reply.headers.get("location") ?? "";
+      assert.ok(location.startsWith(`/v1/${list}/`), location);
+      assert.equal(await node.status(location), 200, location);
+    }
+  });
+
+  await context.test("each item of a list has its own path", async () => {
+    const withoutItems: string[] = [];
+    let fetched = 0;
+
+    for (const { path, itemFields } of reads) {
+      if (itemFields === undefined) continue;
+      const single = reads.find((one) => one.path !== path && withoutLastIds(one.path) === path);
+      if (single === undefined) {
+        withoutItems.push(path);
+        continue;
+      }
+
+      const ids = [...single.path.matchAll(/\{(\w+)\}/g)].map(([, field = ""]) => field);
+      for (const id of ids) assert.ok(itemFields.includes(id), `${path} has no field ${id}`);
+
+      for (const item of await node.send<Record<string, string>[]>("GET", path)) {
+        const target = [path, ...ids.map((id) => encodeURIComponent(item[id] ?? ""))].join("/");
+        const alone = await node.send<Record<string, string>>("GET", target);
+        for (const id of ids) assert.equal(alone[id], item[id], target);
+        fetched += 1;
+      }
+    }
+
+    assert.deepEqual(withoutItems.sort(), Object.keys(WITHOUT_ITEMS).sort());
+    assert.ok(fetched > 20, `only ${fetched} items were fetched`);
+  });
+});
+
+function withoutLastIds(path: string): string {
+  return path.replace(/(?:\/\{\w+\})+$/, "");
+}

@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { DAY_MS } from "#base/time/time";
+import { assertFailed, start } from "../support/cli-harness.ts";
+import { RealOffice } from "../support/real-office.ts";
+import { runInProcess } from "./in-process.ts";
+
+const PASSWORDS = { first: "gravel otter plum", second: "walnut lantern orbit" };
+
+test("the commands for administrators, sessions and API tokens", async (context) => {
+  const office = RealOffice.empty(context);
+  const [pi, other] = await office.add({ name: "lab-pi" }, { name: "hall-pi" });
+  await Promise.all([pi.up(), other.up()]);
+  await office.agreed();
+
+  const env = { HOME: office.folder, WATERCOOLER_NODE: pi.api ?? "" };
+  const loginFile = join(office.folder, ".config/watercooler/login.json");
+  const asRoot = `--data ${pi.plan.data}`;
+  const cli = (line: string) => runInProcess(line.split(" "), env, office.folder);
+  const json = async (line: string) => {
+    const { code, stdout, stderr } = await cli(`${line} --json`);
+    assert.equal(code, 0, stderr);
+    return JSON.parse(stdout);
+  };
+  const piped = (line: string, ...input: string[]) => {
+    const command = start(context, line.split(" "), env);
+    command.child.stdin?.end(input.join("\n"));
+    return command.ended;
+  };
+  const names = async (line: string) =>
+    (await json(line)).map(({ name }: { name: string }) => name);
+
+  await context.test("without credentials, the error says how to sign in", async () => {
+    assertFailed(await cli("admin add Eve"), 77, /watercooler login.*WATERCOOLER_TOKEN.*sudo/);
+  });
+
+  await context.test("root adds an administrator, who signs in", async () => {
+    const add = `admin add Ana ${asRoot}`;
+    assertFailed(await piped(add, PASSWORDS.first), 2, /--password-stdin/);
+    assertFailed(await piped(`${add} --password-stdin`, "short"), 2, /12 characters/);
+    assert.equal((await piped(`${add} --password-stdin`, PASSWORDS.first)).code, 0);
+
+    assertFailed(await piped("login Ana --password-stdin", PASSWORDS.second), 77, /is wrong/);
+    assert.equal((await piped("login Ana --password-stdin", PASSWORDS.first)).code, 0);
+    assert.equal(statSync(loginFile).mode & 0o777, 0o600);
+    assert.deepEqual(await names("admin list"), ["Ana"]);
+  });
+
+  await context.test(
+    "a token expires only if asked to, and works until it is revoked",
+    async () => {
+      const wall = await json("token create Wall --role view");
+      assert.deepEqual(
+        [wall.expires_at, wall.share_link],
+        [null, `${pi.api}/#token=${wall.token}`],
+      );
+      const script = await json("token create Script --role admin --expires 30d");
+      assert.equal(Math.round((Date.parse(script.expires_at) - Date.now()) / DAY_MS), 30);
+      assert.equal(script.share_link, null);
+      assert.doesNotMatch((await cli("token list")).stdout, /wct_/);
+
+      assert.equal((await cli(`rooms --token ${wall.share_link}`)).code, 0);
+      assertFailed(await cli(`token list --token ${wall.token}`), 77, /administrators/);
+      await json("token revoke wall");
+      assertFailed(await cli(`rooms --token ${wall.token}`), 77, /revoked/);
+      assert.match((await cli("audit-log")).stdout, /Ana.*Wall.*\(through lab-pi\)\n$/);
+    },
+  );
+
+  await context.test(
+    "your own new password needs the current one, but root's does not",
+    async () => {
+      const change = "admin password Ana --password-stdin";
+      assertFailed(await piped(change, PASSWORDS.second, PASSWORDS.second), 77, /current password/);
+      assert.equal((await piped(change, PASSWORDS.first, PASSWORDS.second)).code, 0);
+      assertFailed(await cli("admin list"), 77, /watercooler login/);
+
+      // The session that has just ended is still saved, and must not get in the way of either.
+      assert.equal((await piped(`${change} ${asRoot}`, PASSWORDS.first)).code, 0);
+      assert.equal((await piped("login Ana --password-stdin", PASSWORDS.first)).code, 0);
+    },
+  );
+
+  await context.test("logout ends the session", async () => {
+    await json("token create Door --role push");
+    await json("pi add");
+    const { token } = JSON.parse(readFileSync(loginFile, "utf8"));
+
+    await json("logout");
+    assertFailed(await cli(`admin list --token ${token}`), 77, /no longer valid/);
+  });
+
+  await context.test(
+    "removing an administrator revokes what they created, unless kept",
+    async () => {
+      assertFailed(await cli(`admin remove Ana --yes ${asRoot} --json`), 1, /last administrator/);
+      await other.addAdministrator();
+      await office.agreed();
+      await json(`admin rename Ana Anna ${asRoot}`);
+
+      const preview = await json(`admin remove Anna --dry-run ${asRoot}`);
+      assert.deepEqual(
+        preview.revoked.map(({ kind }: { kind: string }) => kind),
+        ["token", "token", "join-code"],
+      );
+      await json(`admin remove Anna --keep Door ${asRoot}`);
+      assert.deepEqual(await names(`admin list ${asRoot}`), ["Olivia"]);
+      assert.deepEqual(await names(`token list ${asRoot}`), ["Door"]);
+      assert.equal((await json(`pi list --codes ${asRoot}`))[0].state, "revoked");
+    },
+  );
+
+  await context.test(
+    "pi remove --lost prints commands that revoke what came through it",
+    async () => {
+      await pi.addAdministrator({ name: "Bea", password: PASSWORDS.first });
+      await other.createToken({ name: "Unknown", role: "admin" });
+      await other.send("POST", "/v1/join-codes", {});
+      await office.agreed();
+      await other.end("SIGKILL");
+
+      const { stdout } = await cli(`pi remove hall-pi --lost ${asRoot}`);
+      const commands = [...stdout.matchAll(/^ {2}watercooler ([^#\n]+)/gm)];
+      assert.equal(commands.length, 3, stdout);
+      for (const [, line = ""] of commands) await json(`${line.trim()} ${asRoot}`);
+
+      assert.deepEqual(await names(`pi list ${asRoot}`), ["lab-pi"]);
+      assert.deepEqual(await names(`admin list ${asRoot}`), ["Bea"]);
+      assert.deepEqual(await names(`token list ${asRoot}`), ["Door"]);
+    },
+  );
+});

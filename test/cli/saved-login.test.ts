@@ -1,0 +1,74 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import test, { type TestContext } from "node:test";
+import { assertFailed, fakeNode, folder } from "../support/cli-harness.ts";
+import { runInProcess } from "./in-process.ts";
+
+const TOKEN = `wcs_${"1".repeat(16)}_${"2".repeat(40)}`;
+const NO_LIMITS = { room: null, floor: null, expires_at: null };
+
+/** A Pi that accepts everybody, and records the tokens that it is sent. */
+async function recordingPi(context: TestContext) {
+  const access = {
+    office: "did:key:z1",
+    time: "2026-11-21T08:00:00.000Z",
+    has_administrator: true,
+    visitors: "use",
+    you: { kind: "administrator", role: "admin", id: "1", name: "Ana", ...NO_LIMITS },
+  };
+  const { url, server } = await fakeNode(context, { "/v1/access": access, "*": [] });
+  const tokens: string[] = [];
+  server.on(
+    "request",
+    ({ headers }) => headers.authorization && tokens.push(headers.authorization),
+  );
+  return { url, server, access, tokens };
+}
+
+async function signedIn(context: TestContext) {
+  const home = folder(context);
+  const cli = (...words: string[]) => runInProcess(words, {}, home);
+  const pi = await recordingPi(context);
+  assert.equal((await cli("login", "--token", TOKEN, "--node", pi.url)).code, 0);
+
+  pi.tokens.length = 0;
+  return { cli, pi, file: join(home, ".config/watercooler/login.json") };
+}
+
+test("a saved login is only sent to the address that it is for", async (context) => {
+  const { cli, pi } = await signedIn(context);
+  await cli("admin", "list");
+  assert.deepEqual(pi.tokens, [`Bearer ${TOKEN}`]);
+
+  // This one claims to be of the same office.
+  const other = await recordingPi(context);
+  assert.equal((await cli("admin", "list", "--node", other.url)).code, 0);
+  assert.deepEqual(other.tokens, []);
+});
+
+test("a saved login is not sent to another office at the same address", async (context) => {
+  const { cli, pi } = await signedIn(context);
+  pi.access.office = "did:key:z2";
+
+  assert.equal((await cli("admin", "list")).code, 0);
+  assert.equal((await cli("logout")).code, 0);
+  assert.deepEqual(pi.tokens, []);
+});
+
+test("logout deletes the login and warns, if the Pi can't be reached", async (context) => {
+  const { cli, pi, file } = await signedIn(context);
+  pi.server.close();
+
+  const { code, stderr } = await cli("logout");
+  assert.deepEqual([code, existsSync(file)], [0, false]);
+  assert.match(stderr, /stays valid/);
+});
+
+test("a text that is not a token is sent nowhere", async (context) => {
+  const pi = await recordingPi(context);
+  const ended = await runInProcess(["rooms", "--node", pi.url], { WATERCOOLER_TOKEN: "hush" });
+
+  assertFailed(ended, 2, /not an API token/);
+  assert.deepEqual(pi.tokens, []);
+});

@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { BY_MQTT } from "#feature/author";
+import type { AuditEventDocument } from "#office/access/schemas";
+import { AUDIT_SLOTS, auditTable, passwordTable, tokenTable } from "#office/access/tables";
+import { phoneChange } from "#office/people/changes";
+import { roomTable, targetTable } from "#office/rooms/tables";
+import type { MemoryPi } from "../../support/memory-office.ts";
+import {
+  agreed,
+  onePi,
+  PASSWORD,
+  resetPassword,
+  SET_TARGET,
+  twoPis,
+  VISITOR,
+} from "./small-office.ts";
+
+const MAC = "3c:22:fb:01:02:03";
+
+const logOf = (pi: MemoryPi) => pi.call<AuditEventDocument[]>("GET /v1/audit-log");
+
+/** The changes of targets, oldest first, as "KIND WHO PI VALUE". */
+async function targetEvents(pi: MemoryPi): Promise<string[]> {
+  const events = (await logOf(pi)).filter(({ key }) => key.startsWith("target/")).reverse();
+  return events.map((one) => `${one.kind} ${one.who} ${one.pi_name} ${Object(one.value).value}`);
+}
+
+test("every Pi shows who changed what through which Pi, also after their access has ended", async (context) => {
+  const { office, lab, hall, bea } = await twoPis(context);
+  const token = await hall.createToken({ name: "Panel", role: "use" }, bea);
+  const senders = [bea, token, VISITOR, undefined];
+  for (const [at, sender] of senders.entries()) {
+    await (at % 2 === 0 ? lab : hall).call(SET_TARGET, { value: 20 + at }, sender);
+    await agreed(office);
+  }
+
+  await lab.call(`DELETE /v1/administrators/${bea.id}`);
+  await agreed(office);
+
+  assert.deepEqual(await targetEvents(lab), [
+    "administrator Bea lab-pi 20",
+    "token Panel hall-pi 21",
+    "visitor 10.0.0.7 lab-pi 22",
+    "root null hall-pi 23",
+  ]);
+  assert.deepEqual(await logOf(hall), await logOf(lab));
+});
+
+test("the audit log neither stores nor shows a secret, a hash or a phone", async (context) => {
+  const pi = await onePi(context);
+  const { replica } = pi.context;
+  const nora = await pi.addAdministrator("Nora", PASSWORD);
+  const token = await pi.createToken({ name: "Panel", role: "use" });
+  const hashes = [passwordTable.get(replica, nora.id)?.hash];
+  await resetPassword(pi, nora);
+  hashes.push(passwordTable.get(replica, nora.id)?.hash, tokenTable.get(replica, token.id)?.sha256);
+  await pi.change([phoneChange(MAC, "Zacharias")]);
+  for (const password of ["hunter1", "hunter2"]) {
+    await pi.setOffice({ mqtt: { url: "mqtt://broker", username: "ana", password } });
+    await pi.call("PUT /v1/calendars/lab", { address: `https://127.0.0.1:1/${password}.ics` });
+  }
+
+  const text = JSON.stringify([await logOf(pi), auditTable.rows(replica).map((row) => row.value)]);
+
+  assert.ok(text.includes("setting/mqtt.password") && text.includes("calendar/lab"));
+  for (const secret of [...hashes, token.bearer, nora.bearer, "hunter", "Zacharias", MAC]) {
+    assert.ok(secret && !text.includes(secret), secret);
+  }
+});
+
+test("a phone is only named while it is registered", async (context) => {
+  const pi = await onePi(context);
+  const key = { room: "lab", kind: "temperature" } as const;
+  await pi.change([phoneChange(MAC, "Ana")]);
+
+  targetTable.set(pi.context, key, { value: 21, before: null }, { kind: "visitor", name: MAC });
+  assert.deepEqual(await targetEvents(pi), ["phone Ana lab-pi 21"]);
+
+  await pi.change([phoneChange(MAC)]);
+  assert.deepEqual(await targetEvents(pi), ["visitor null lab-pi 21"]);
+
+  targetTable.set(pi.context, key, { value: 22, before: null }, BY_MQTT);
+  assert.deepEqual(await targetEvents(pi), ["mqtt null lab-pi 22"]);
+});
+
+test("the audit log is bounded, and others can't push out what administrators did", async (context) => {
+  const pi = await onePi(context);
+  const token = await pi.createToken({ name: "Panel", role: "use" });
+  await pi.call(SET_TARGET, { value: 18 });
+
+  for (let count = 0; count < AUDIT_SLOTS + 20; count++) {
+    await pi.office.run(1);
+    await pi.call(SET_TARGET, { value: 21 }, count % 2 === 0 ? token : { from: "machine" });
+  }
+
+  const events = await targetEvents(pi);
+  assert.equal(events.length, AUDIT_SLOTS + 1);
+  assert.equal(events[0], "root null lab-pi 18");
+});
+
+test("each Pi keeps fewer events when the office grows, and drops the oldest", async (context) => {
+  const pi = await onePi(context);
+  const { replica } = pi.context;
+  for (let count = 0; count < 30; count++) await pi.change([roomTable.change("lab", {})]);
+
+  const origins = [...replica.origins()];
+  context.mock.method(replica, "origins", () => Array(200).fill(origins).flat());
+  await pi.change([roomTable.change("lab", {})]);
+  context.mock.restoreAll();
+
+  const counts = auditTable.rows(replica).map(({ value }) => value.count);
+  assert.deepEqual(counts.sort(), [22, 23, 24, 25, 26, 27, 28, 29, 30, 31]);
+});
+
+test("the change behind each current value stays listed, up to 500 events", async (context) => {
+  const pi = await onePi(context);
+  const rooms = Array.from({ length: 510 }, (_, at) => roomTable.change(`room-${at}`, {}));
+
+  await pi.change(rooms.slice(0, 150));
+  assert.equal((await logOf(pi)).length, 150);
+
+  await pi.change(rooms.slice(150));
+  assert.equal((await logOf(pi)).length, 500);
+});
+
+test("visitors and administrators each have their own 500 events", async (context) => {
+  const pi = await onePi(context);
+  await pi.call(SET_TARGET, { value: 21 }, { from: "machine" });
+  await pi.office.run(1);
+
+  await pi.change(Array.from({ length: 510 }, (_, at) => roomTable.change(`room-${at}`, {})));
+  assert.equal((await logOf(pi)).length, 501);
+});

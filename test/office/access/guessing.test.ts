@@ -1,0 +1,135 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { MemoryPi } from "../../support/memory-office.ts";
+import { NEW_PASSWORD, onePi, outcomeOf, PASSWORD } from "./small-office.ts";
+
+const WRONG = "not the password of Nora";
+const OWNER = "10.0.0.2";
+/** A hash takes about this long on a slow Pi. */
+const HASH_MS = SECOND_MS;
+
+/** A Pi with the administrator Nora, on which hashing takes virtual time and is counted. */
+async function piWithSlowHashes(context: TestContext) {
+  const pi = await onePi(context);
+  const nora = await pi.addAdministrator("Nora", PASSWORD);
+  const { secrets, timers } = pi.context;
+  const hashes = { count: 0, running: 0, mostAtOnce: 0 };
+
+  const slowly = async <T>(result: Promise<T>) => {
+    hashes.count += 1;
+    hashes.mostAtOnce = Math.max(hashes.mostAtOnce, ++hashes.running);
+    await new Promise<void>((done) => timers.set(HASH_MS, done));
+    hashes.running -= 1;
+    return result;
+  };
+  const { hashPassword, verifyPassword } = secrets;
+  secrets.hashPassword = (password) => slowly(hashPassword(password));
+  secrets.verifyPassword = (password, hash) => slowly(verifyPassword(password, hash));
+  return { pi, office: pi.office, nora, hashes };
+}
+
+function signIn(pi: MemoryPi, ip: string, name: string, password: string) {
+  return pi.call("POST /v1/sessions", { name, password }, { ip, countedAs: ip });
+}
+
+/** Sends a wrong password from each of 30 addresses every second. */
+async function flood(pi: MemoryPi, spanMs: number, nameOf: (count: number) => string) {
+  let count = 0;
+  for (let passedMs = 0; passedMs < spanMs; passedMs += SECOND_MS) {
+    for (let host = 0; host < 30; host++) {
+      // The addresses take turns, so that the attempts within their limits arrive evenly.
+      const isActive = host <= passedMs / SECOND_MS;
+      if (isActive) void outcomeOf(signIn(pi, `10.0.1.${host}`, nameOf(count++), WRONG));
+    }
+    await pi.office.run(SECOND_MS);
+  }
+}
+
+test("an address gets five guesses, and then one every ten seconds", async (context) => {
+  const pi = await onePi(context);
+  await pi.addAdministrator("Nora", PASSWORD);
+  const guess = (name: string) => signIn(pi, "10.0.0.66", name, WRONG);
+
+  for (const name of ["Nora", "Ana", "Bea", "Carl", "Dora"]) {
+    await assert.rejects(guess(name), { status: 401 });
+  }
+  await assert.rejects(guess("Eva"), { status: 429, headers: { "Retry-After": "10" } });
+  await assert.rejects(signIn(pi, "10.0.0.66", "Nora", PASSWORD), { status: 429 });
+  await signIn(pi, OWNER, "Nora", PASSWORD);
+
+  await pi.office.run(10 * SECOND_MS);
+  await assert.rejects(guess("Nora"), { status: 401 });
+  await assert.rejects(guess("Nora"), { status: 429 });
+});
+
+test("a stolen session can't guess the current password any faster", async (context) => {
+  const pi = await onePi(context);
+  const nora = await pi.addAdministrator("Nora", PASSWORD);
+  const body = { password: NEW_PASSWORD, current_password: WRONG };
+  const outcomes = [];
+
+  for (let count = 0; count < 6; count++) {
+    outcomes.push(
+      await outcomeOf(pi.call(`PUT /v1/administrators/${nora.id}/password`, body, nora)),
+    );
+  }
+
+  assert.deepEqual(outcomes, [403, 403, 403, 403, 403, 429]);
+});
+
+test("many addresses together get fewer than 20 guesses a minute for one account", async (context) => {
+  const { pi, hashes } = await piWithSlowHashes(context);
+  const spelling = (count: number) => (count % 2 === 0 ? "Nora" : "NORA");
+  await flood(pi, MINUTE_MS, spelling);
+
+  hashes.count = 0;
+  await flood(pi, MINUTE_MS, spelling);
+
+  assert.ok(hashes.count > 0 && hashes.count < 20, `${hashes.count} guesses`);
+});
+
+for (const [victims, nameOf] of [
+  ["their account", () => "Nora"],
+  ["many other names", (count: number) => `Name ${count}`],
+] as const) {
+  test(`an administrator can sign in while 30 addresses attack ${victims}`, async (context) => {
+    const { pi } = await piWithSlowHashes(context);
+    await flood(pi, 4 * MINUTE_MS, nameOf);
+
+    for (let count = 0; count < 3; count++) {
+      let outcome: unknown = "still waiting";
+      void outcomeOf(signIn(pi, OWNER, "Nora", PASSWORD)).then((result) => (outcome = result));
+      await flood(pi, 15 * SECOND_MS, nameOf);
+      assert.equal(outcome, "ok");
+    }
+  });
+}
+
+test("100 parallel attempts are hashed one at a time, and most are refused at once", async (context) => {
+  const { pi, office, hashes } = await piWithSlowHashes(context);
+
+  const attempts = Array.from({ length: 100 }, (_, at) =>
+    outcomeOf(signIn(pi, `10.0.1.${at}`, `Name ${at}`, WRONG)),
+  );
+  const adding = pi.call("POST /v1/administrators", { name: "Bea", password: PASSWORD });
+  const outcomes = await office.wait(Promise.all(attempts));
+
+  await adding;
+  assert.equal(hashes.mostAtOnce, 1);
+  assert.ok(outcomes.filter((status) => status === 429).length > 90);
+});
+
+test("a wrong name and a wrong password get the same answers after the same time", async (context) => {
+  const answersFor = async (name: string) => {
+    const { pi, office } = await piWithSlowHashes(context);
+    const answers: unknown[] = [];
+    for (let at = 0; at < 14; at++) {
+      const error = await office.wait(signIn(pi, `10.0.1.${at}`, name, WRONG).catch((one) => one));
+      answers.push({ ...Object(error), text: String(error), atMs: office.world.scheduler.nowMs });
+    }
+    return answers;
+  };
+
+  assert.deepEqual(await answersFor("Nobody"), await answersFor("Nora"));
+});

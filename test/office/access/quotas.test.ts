@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import test from "node:test";
+import { TOKEN_ROWS_MAX, VISITOR_ROWS_MAX } from "#office/access/quotas";
+import { targetChange } from "#office/rooms/changes";
+import { targetTable } from "#office/rooms/tables";
+import { faultsOf } from "../../support/problems.ts";
+import { fill, onePi, VISITOR } from "./small-office.ts";
+
+const target = (room: string) => targetChange(room, "temperature", 21, null);
+
+test("an API token can fill only its own quota, and can still change its rows", async (context) => {
+  const pi = await onePi(context);
+  const rui = await pi.createToken({ name: "Script", role: "use" });
+  const eva = await pi.createToken({ name: "Script", role: "use" });
+  const targets = Array.from({ length: TOKEN_ROWS_MAX }, (_, at) => target(`room-${at}`));
+
+  await assert.rejects(pi.change([...targets, target("lab")], rui), { status: 507 });
+  assert.deepEqual(targetTable.rows(pi.context.replica), []);
+
+  await pi.change(targets, rui);
+  await assert.rejects(pi.change([target("lab")], rui), { status: 507 });
+  assert.equal(faultsOf(pi.context.faults(), "token-quota-full").length, 1);
+  await pi.change(targets.slice(0, 1), rui);
+  await pi.change([target("lab")], eva);
+});
+
+test("all visitors share one quota, which leaves API tokens their own", async (context) => {
+  const pi = await onePi(context);
+  const token = await pi.createToken({ name: "Panel", role: "use" });
+  pi.context.mesh.writeTogether(() => {
+    for (let at = 0; at < VISITOR_ROWS_MAX; at++) {
+      const key = { room: `room-${at}`, kind: "temperature" } as const;
+      const author = { kind: "visitor", name: `10.1.${at >> 8}.${at % 256}` };
+      assert.ok(targetTable.set(pi.context, key, { value: 21, before: null }, author).ok);
+    }
+  });
+
+  await assert.rejects(pi.change([target("lab")], VISITOR), { status: 507 });
+
+  assert.equal(faultsOf(pi.context.faults(), "visitor-quota-full").length, 1);
+  await pi.change([target("lab")], token);
+});
+
+test("API tokens and visitors leave the last space of a Pi to administrators", async (context) => {
+  const pi = await onePi(context);
+  const token = await pi.createToken({ name: "Panel", role: "use" });
+
+  fill(pi, 0.85);
+
+  await assert.rejects(pi.change([target("lab")], token), { status: 507 });
+  await assert.rejects(pi.change([target("lab")], VISITOR), { status: 507 });
+  await pi.change([target("lab")]);
+});
+
+test("deleting rows that don't exist stores nothing for an API token", async (context) => {
+  const pi = await onePi(context);
+  const token = await pi.createToken({ name: "Panel", role: "use" });
+  const before = pi.context.replica.size();
+
+  const deletions = Array.from({ length: 100 }, (_, at) => ({ key: `switch/lab/x-${at}` }));
+  await pi.change(deletions, token);
+
+  assert.equal(pi.context.replica.size(), before);
+});

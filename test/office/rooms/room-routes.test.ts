@@ -1,0 +1,126 @@
+// The routes for what an administrator sets up in a room.
+
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import { ok } from "#base/result";
+import { calendarsFeature } from "#office/calendars/feature";
+import type { BookingsDocument } from "#office/calendars/schemas";
+import { pictureBytes } from "#office/rooms/plan/pictures";
+import type { PlanPicture, RoomDocument } from "#office/rooms/schemas";
+import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
+import { picturePartTable } from "#office/rooms/tables";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { MemoryOffice } from "../../support/memory-office.ts";
+
+const labPi = (context: TestContext) => new MemoryOffice(context).add("lab-pi", "lab");
+
+function picture(floor: string, bytes: Buffer) {
+  return { floor, type: "image/png", data: bytes.toString("base64") };
+}
+
+test("a room shows its chosen sensor until the choice is deleted", async (context) => {
+  const pi = await labPi(context);
+  const path = "/v1/chosen-sensors/lab/temperature";
+  const shown = async () =>
+    (await pi.call<RoomDocument>("GET /v1/rooms/lab")).readings.temperature?.value;
+  for (const [sensor, value] of Object.entries({ desk: 20, door: 24 })) {
+    await pi.call("POST /v1/devices", { platform: "push", name: sensor });
+    pi.measure(value, { sensor });
+  }
+
+  await pi.call(`PUT ${path}`, { sensor: "door" });
+  assert.deepEqual([await shown(), await pi.call(`GET ${path}`)], [24, { sensor: "door" }]);
+
+  for (const sensor of ["window", "__proto__", ""]) {
+    await assert.rejects(pi.call(`PUT ${path}`, { sensor }), { status: 422 }, sensor);
+  }
+  const inAttic = pi.call("PUT /v1/chosen-sensors/attic/temperature", { sensor: "door" });
+  await assert.rejects(inAttic, { status: 404 });
+
+  await pi.call(`DELETE ${path}`);
+  assert.equal(await shown(), 22);
+  await assert.rejects(pi.call(`GET ${path}`), { status: 404 });
+});
+
+test("a calendar is set and removed, and no response shows its address", async (context) => {
+  const pi = await labPi(context);
+  pi.use(calendarsFeature).fetcher.readFeed = async () => ok(null);
+  const feed = { address: "https://calendar.example/hush.ics" };
+  const bookings = () => pi.call<BookingsDocument[]>("GET /v1/bookings");
+
+  await pi.call("PUT /v1/calendars/lab", feed);
+  assert.equal((await bookings())[0]?.room, "lab");
+  assert.doesNotMatch(
+    JSON.stringify([await bookings(), await pi.call("GET /v1/audit-log")]),
+    /hush/,
+  );
+
+  await assert.rejects(pi.call("PUT /v1/calendars/attic", feed), { status: 404 });
+  const file = { address: "file:///etc/passwd" };
+  await assert.rejects(pi.call("PUT /v1/calendars/lab", file), { status: 400 });
+
+  await pi.call("DELETE /v1/calendars/lab");
+  assert.deepEqual(await bookings(), []);
+});
+
+test("a floor's picture is uploaded, replaced and deleted with all of its parts", async (context) => {
+  const pi = await labPi(context);
+  const { replica } = pi.context;
+  const upload = (bytes: Buffer) =>
+    pi.call<PlanPicture>("POST /v1/plan/pictures", picture("2", bytes));
+
+  const large = await upload(Buffer.alloc(PICTURE_BYTES_MAX, 7));
+  assert.equal(pictureBytes(replica, large).length, PICTURE_BYTES_MAX);
+  const small = await upload(Buffer.from("png"));
+  assert.deepEqual(await pi.call("GET /v1/plan"), { pictures: [small], places: {} });
+  assert.equal(String(Buffer.from(pictureBytes(replica, small))), "png");
+  await assert.rejects(pi.call(`DELETE /v1/plan/pictures/${large.id}`), { status: 404 });
+
+  await pi.call(`DELETE /v1/plan/pictures/${small.id}`);
+  assert.deepEqual(await pi.call("GET /v1/plan"), { pictures: [], places: {} });
+  assert.deepEqual(picturePartTable.rows(replica), []);
+});
+
+test("an invalid picture, or one for too many floors, is refused", async (context) => {
+  const pi = await labPi(context);
+  const upload = (body: object) => pi.call("POST /v1/plan/pictures", body);
+  const valid = picture("roof", Buffer.from("png"));
+
+  await assert.rejects(upload({ ...valid, type: "text/html" }), { status: 400 });
+  await assert.rejects(upload({ ...valid, data: "not base64!" }), { status: 422 });
+  await assert.rejects(upload({ ...valid, data: "" }), { status: 422 });
+  await assert.rejects(upload(picture("2", Buffer.alloc(PICTURE_BYTES_MAX + 1))), { status: 422 });
+
+  for (let floor = 1; floor <= PICTURES_MAX; floor++) {
+    await pi.call("POST /v1/rooms", { name: `Room ${floor}`, floor: String(floor) });
+    await upload({ ...valid, floor: String(floor) });
+  }
+  await assert.rejects(upload(valid), { status: 409 });
+});
+
+test("a room is placed on the plan, and taken off it", async (context) => {
+  const pi = await labPi(context);
+  const place = { x: 0.25, y: 0.5 };
+
+  await pi.call("PUT /v1/plan/places/Lab", place);
+  await assert.rejects(pi.call("PUT /v1/plan/places/lab", { x: 2, y: 0 }), { status: 400 });
+  await assert.rejects(pi.call("PUT /v1/plan/places/attic", place), { status: 404 });
+  assert.deepEqual(await pi.call("GET /v1/plan"), { pictures: [], places: { lab: place } });
+
+  await pi.call("DELETE /v1/plan/places/lab");
+  assert.deepEqual(await pi.call("GET /v1/plan"), { pictures: [], places: {} });
+});
+
+test("a room has its own working hours until they are set to null", async (context) => {
+  const pi = await labPi(context);
+  const heater = { platform: "simulated_switch", name: "heater", kind: "heating" };
+  await pi.addDevices({ outputs: [heater] });
+  const patch = (body: object) => pi.call<ThermostatDocument>("PATCH /v1/thermostats/lab", body);
+  const { hours: ofOffice } = await patch({ mode: "heat" });
+  const hours = { ...ofOffice, saturday: "10:00-14:00" };
+
+  assert.deepEqual((await patch({ hours })).hours, hours);
+  assert.deepEqual((await patch({ usual: 20 })).hours, hours);
+  await assert.rejects(patch({ hours: { saturday: "soon" } }), { status: 400 });
+  assert.deepEqual((await patch({ hours: null })).hours, ofOffice);
+});
