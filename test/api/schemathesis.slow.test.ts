@@ -14,8 +14,7 @@ const skip = isInstalled ? false : "schemathesis is not installed: pip install s
 test("random requests get the answers that /openapi.json describes", { skip }, async (context) => {
   const { node, url, dir } = await documentedNode(context);
   const admin = await node.createToken();
-  // Random sequences of requests take too long. resources.slow.test.ts follows the links instead.
-  const checks = ["--checks", "all", "--phases", "examples,coverage,fuzzing"];
+  const checks = ["--checks", "all"];
   // It doesn't see that /v1/rules/try also fits /v1/rules/{id}. http-examples.slow.test.ts does.
   checks.push("--exclude-checks", "allow_header_conformance");
   // A visitor's requests would be refused before they reach most operations.
