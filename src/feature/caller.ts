@@ -43,7 +43,7 @@ export interface RequestSender {
   readonly cookie?: string | undefined;
 }
 
-/** What the sender of a request may do. */
+/** The identity and permissions of the sender of a request. */
 export interface Rights {
   /**
    * A visitor is on the office's own network and has no token. A stranger is on another network.

@@ -204,8 +204,10 @@ async function callersOf(node: NodeProcess, socketPath: string): Promise<Record<
   const expired = await token("admin", { expires_at: new Date(Date.now() + 5_000).toISOString() });
   const revoked = await token("admin");
   await node.send("DELETE", `/v1/tokens/${revoked.id}`);
-  const [view, use] = [await token("view"), await token("use")];
-  const [push, admin] = [await token("push"), await token("admin")];
+  const view = await token("view");
+  const use = await token("use");
+  const push = await token("push");
+  const admin = await token("admin");
   const session = await node.addAdministrator(NORA);
   await until("the token has expired", async () => {
     return (await node.send<{ is_expired: boolean }>("GET", `/v1/tokens/${expired.id}`)).is_expired;

@@ -23,7 +23,7 @@ const sha256 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
 const place = v.optional(v.pipe(v.string(), v.maxLength(64)));
 const lists = ["access"];
 
-/** Who created an administrator, an API token or a join code, and when and through which Pi. */
+/** The origin of an administrator, an API token or a join code: its creator, time and Pi. */
 export const creationSchema = v.object({
   wallMs,
   pi: v.string(),

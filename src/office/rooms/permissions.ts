@@ -1,4 +1,4 @@
-// What visitors and API tokens may change in a room.
+// The permissions of visitors and API tokens for changes in a room.
 
 import { permission, type Requester } from "#feature/permission";
 import type { Replica } from "#mesh/protocol/replica/replica";

@@ -10,7 +10,10 @@ import { EXAMPLE_ID, ID_PATTERN } from "#office/access/schemas";
 import { creationSchema, EXAMPLE_CREATION } from "#office/access/tables";
 import { usesSchema } from "./schemas.ts";
 
-/** Whole ids would not fit into a removal. Their last 12 characters are 70 bits of the key. */
+/**
+ * A removal lists members by this many characters from the end of their ids, because complete ids
+ * would not fit into its entry. These characters hold 70 bits of the member's key.
+ */
 const ID_SUFFIX_LENGTH = 12;
 /** The number of such suffixes that fit into one value, beside any name. */
 export const STAYING_MAX = 240;

@@ -31,7 +31,8 @@ function removedAfter(meetings: readonly string[]): string {
   b.write(...simRemoval(a.id), "durable");
 
   for (const [left, right] of meetings) {
-    const [one, other] = [named(left), named(right)];
+    const one = named(left);
+    const other = named(right);
     const [third, fourth] = hosts.filter((host) => host !== one && host !== other) as [
       SimHost,
       SimHost,

@@ -130,7 +130,8 @@ test("a full Pi still revokes, removes a Pi, and keeps the revocations of that P
   const office = new TrustedOffice(t);
   const full = await office.first("full");
   const old = await office.admit(full, "old");
-  const [mine, theirs] = [await full.createToken(WALL), await old.createToken(WALL)];
+  const mine = await full.createToken(WALL);
+  const theirs = await old.createToken(WALL);
   const other = await full.createToken(WALL);
   const code = await newCode(full);
   await office.agree([full, old]);
