@@ -8,8 +8,10 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { WITH_TSX } from "../test/support/repository.ts";
+import { OtherCheckout } from "./other-checkout.ts";
 import { goalsAcrossSections, type Message, markdown, type Results } from "./report.ts";
-import { type Options, SECTIONS } from "./sections.ts";
+import { type Options, SCENARIOS, SECTIONS } from "./sections.ts";
+import { type Participant, runInStep } from "./steps.ts";
 
 const LIST = Object.entries(SECTIONS).map(
   ([name, { about, minutes }]) => `  ${name.padEnd(16)}${`${minutes} min`.padStart(7)}  ${about}`,
@@ -23,12 +25,18 @@ ${LIST.join("\n")}
 
   --warm-up 60      seconds before a measurement; "card" waits 5 times as long
   --seconds 60      length of a measurement; "card" measures 15 times as long
+  --scenario typical
+                    the office of 500 devices has thermostats, advice, an alert webhook and an open
+                    dashboard; with "sensors-only" it has none of them
   --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
-  --share 20        the percent of a core that each Pi gets in "restart"
+  --share 20        the percent of a core that each Pi gets in "restart"; with 100, that section
+                    measures how soon all values are fresh
   --profile FOLDER  after each measurement, writes there where the node's processor time goes
+  --beside FOLDER   runs each section in that other checkout too, at the same moment, and prints
+                    the ratios. Use it to check that a change has made nothing slower.
   --before-step PROGRAM
-                    runs it with the name of each step of a section, and waits for its end. So
-                    runs of two commits can wait for each other, and measure at the same moment.
+                    runs it with the name of each step of a section, and waits for its end.
+                    "--beside" uses this to keep two runs in step.
   --json            prints the results as JSON
 
 It needs Linux and mosquitto. The first run downloads Hyperswarm, js-libp2p and Home Assistant,
@@ -59,9 +67,11 @@ function readArguments() {
       options: {
         "warm-up": { type: "string", default: "60" },
         seconds: { type: "string", default: "60" },
+        scenario: { type: "string", default: "typical" },
         bluetooth: { type: "string", default: "0" },
         share: { type: "string", default: "20" },
         profile: { type: "string" },
+        beside: { type: "string" },
         "before-step": { type: "string" },
         json: { type: "boolean" },
         help: { type: "boolean" },
@@ -80,9 +90,13 @@ if (values.help) {
 const names = positionals.length > 0 ? [...new Set(positionals)] : Object.keys(SECTIONS);
 for (const name of names) if (!Object.hasOwn(SECTIONS, name)) refuse(`Unknown section "${name}".`);
 const pathOf = (given: string | undefined) => given && resolve(process.env.INIT_CWD ?? "", given);
+const scenario =
+  SCENARIOS.find((one) => one === values.scenario) ??
+  refuse(`--scenario must be ${SCENARIOS.join(" or ")}.`);
 const options: Options = {
   warmUpS: Number(values["warm-up"]),
   seconds: Number(values.seconds),
+  scenario,
   bluetooth: Number(values.bluetooth),
   share: Number(values.share),
   profile: pathOf(values.profile),
@@ -95,6 +109,15 @@ if (!(options.share >= 1 && options.share <= 100)) refuse("--share must be 1 to 
 if (process.platform !== "linux") refuse("The benchmark reads /proc, so it runs only on Linux.");
 if (options.profile) mkdirSync(options.profile, { recursive: true });
 
+function openCheckout(path: string | undefined): OtherCheckout | undefined {
+  try {
+    return path === undefined ? undefined : new OtherCheckout(path);
+  } catch (error) {
+    return refuse((error as Error).message);
+  }
+}
+
+const other = openCheckout(pathOf(values.beside));
 const folder = mkdtempSync(join(tmpdir(), "bench-"));
 const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin`, TMPDIR: folder };
 const groups = new Set<number>();
@@ -103,6 +126,7 @@ function endGroup(pid: number): void {
   spawnSync("sh", ["-c", `kill -KILL -${pid}`]);
 }
 process.on("exit", () => {
+  other?.stop();
   for (const pid of groups) endGroup(pid);
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
@@ -117,6 +141,7 @@ const results: Results = {
   goals: [],
   cells: [],
   problems: [],
+  ...(other && { beside: { name: other.name, goals: [], cells: [] } }),
 };
 const startMs = performance.now();
 function progress(name: string, text: string): void {
@@ -127,9 +152,9 @@ const canIsolate = spawnSync("unshare", [...UNSHARE, "true"], { env }).status ==
 if (!canIsolate) progress("bench", "no network namespace, so others' traffic is counted too");
 
 /** Returns whether the step succeeded. */
-async function run(name: string, step: "install" | "measure"): Promise<boolean> {
+async function run(name: string, step: "install" | "measure", chosen = options): Promise<boolean> {
   const isIsolated = canIsolate && step === "measure";
-  const program = [process.execPath, WITH_TSX, RUN_SECTION, name, step, JSON.stringify(options)];
+  const program = [process.execPath, WITH_TSX, RUN_SECTION, name, step, JSON.stringify(chosen)];
   const [command = "", ...args] = isIsolated ? ["unshare", ...UNSHARE, ...program] : program;
   const child = spawn(command, args, {
     env: { ...env, BENCH_ADDRESS: isIsolated ? ADDRESS : "127.0.0.1" },
@@ -154,10 +179,32 @@ async function run(name: string, step: "install" | "measure"): Promise<boolean> 
   return false;
 }
 
+async function measureHere(name: string, beforeStep: string | undefined): Promise<void> {
+  progress(name, SECTIONS[name]?.about ?? "");
+  if (await run(name, "measure", { ...options, beforeStep })) progress(name, "done");
+}
+
+async function measureBeside(name: string, beforeStep: string): Promise<void> {
+  const theirs = await other?.measure(name, { ...options, beforeStep });
+  results.beside?.goals.push(...(theirs?.goals ?? []));
+  results.beside?.cells.push(...(theirs?.cells ?? []));
+
+  const problems = theirs?.problems ?? [{ problem: "It printed no results." }];
+  const section = `${name} in ${other?.name}`;
+  results.problems.push(...problems.map(({ problem }) => ({ section, problem })));
+}
+
+/** Measures the sections one after the other, each together with those that it is compared with. */
 async function measure(sections: readonly string[]): Promise<void> {
-  for (const name of sections) {
-    progress(name, SECTIONS[name]?.about ?? "");
-    if (await run(name, "measure")) progress(name, "done");
+  const partnerOf = (name: string) => SECTIONS[name]?.comparedWith ?? "";
+
+  for (const name of sections.filter((one) => !sections.includes(partnerOf(one)))) {
+    const together = [name, ...sections.filter((one) => partnerOf(one) === name)];
+    const participants: Participant[] = together.map((one) => (wait) => measureHere(one, wait));
+    if (other !== undefined) participants.push((wait) => measureBeside(name, wait));
+
+    if (participants.length === 1) await measureHere(name, options.beforeStep);
+    else await runInStep(participants, folder);
   }
 }
 

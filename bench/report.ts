@@ -5,21 +5,22 @@ import type { Options } from "./sections.ts";
 const GOALS = {
   lampMedian: ["motion to a lamp on another Pi, median", 50, "ms"],
   lampWorst: ["motion to a lamp on another Pi, worst of 20", 250, "ms"],
-  // Commit 3f795ea6 needed 33 s. The goal is 0.6 of that.
-  lampAgain: ["a lamp works again after its Pi has lost power", 20, "s"],
-  total: ["500 devices: processor time of all 8 Pis against Home Assistant", 1, "times"],
-  valuesAgain: ["500 devices: all have new values after a Pi has lost power", 60, "s"],
+  lampAgain: ["a lamp works again after its Pi has lost power", 13, "s"],
+  mqttLamp: ["500 devices: motion to an MQTT lamp against Home Assistant", 1.5, "times"],
+  total: ["500 devices: processor time of all 8 Pis against Home Assistant", 0.5, "times"],
+  valuesAgain: ["500 devices: all have new values after a Pi has lost power", 30, "s"],
   charts: ["500 devices: values without a chart", 0, "of 2,500"],
   // Commit ca4cbeaa wrote 757 MB a day, in 15 minutes with the end of an hour.
   // The goal is a third of that.
   card: ["200 Pis: written to the card", 250, "MB a day"],
   start: ["500 devices: processor time of a restart against Home Assistant", 0.6, "times"],
+  freshAgain: ["500 devices: all values are fresh on all Pis after a restart of all", 60, "s"],
   restart: ["500 devices: 8 slow Pis recover from a restart", 300, "s"],
   smallMemory: ["3 Pis: memory of the fullest", 125, "MiB"],
   memory: ["200 Pis: memory", 145, "MiB"],
   devicesMemory: ["500 devices: memory of the fullest Pi", 195, "MiB"],
   manyDevicesMemory: ["1,000 devices: memory of the fullest Pi", 230, "MiB"],
-  page: ["the page, compressed", 120, "kB"],
+  page: ["the page, compressed", 150, "kB"],
   chart: ["a year's chart, the first time", 100, "ms"],
   allRooms: ["a week of 100 rooms as CSV: processor time", 2_000, "ms"],
   allRoomsLampMedian: ["motion to a lamp during such exports, median", 50, "ms"],
@@ -58,6 +59,8 @@ export interface Results {
   readonly goals: Goal[];
   readonly cells: Cell[];
   readonly problems: { readonly section: string; readonly problem: string }[];
+  /** The results that another checkout had at the same moment. */
+  readonly beside?: { readonly name: string; readonly goals: Goal[]; readonly cells: Cell[] };
 }
 
 const send = (message: Message) => void process.send?.(message);
@@ -86,11 +89,12 @@ export const COMPARED = {
   table: "500 devices",
   total: "% of a core, all machines and mosquitto",
   start: "restart, s of processor time",
+  mqttLamp: "motion to lamp by MQTT, median ms",
 } as const;
 
 /** The goals that need the results of both Watercooler and Home Assistant. */
 export function goalsAcrossSections(cells: readonly Cell[]): Goal[] {
-  return (["total", "start"] as const).flatMap((name) => {
+  return (["total", "start", "mqttLamp"] as const).flatMap((name) => {
     const both = cells.filter(
       ({ table, row }) => table === COMPARED.table && row === COMPARED[name],
     );
@@ -127,6 +131,9 @@ export function markdown(results: Results): string {
   for (const title of new Set(cells.map(({ table }) => table))) {
     parts.push(`## ${title}`, comparison(cells.filter(({ table }) => table === title)));
   }
+  if (results.beside !== undefined) {
+    parts.push(`## Compared with ${results.beside.name}`, ratioTable(results, results.beside));
+  }
   const failed = problems.map(({ section, problem }) => [section, problem.replace(/\s+/g, " ")]);
   if (failed.length > 0) parts.push("## Not measured", table([["section", "why"], ...failed]));
   return parts.join("\n\n");
@@ -140,6 +147,25 @@ function goalTable(goals: readonly Goal[]): string {
     return [[title, measuredText(goal), String(limit), verdict, goal.detail]];
   });
   return table([["", "measured", "goal", "", ""], ...rows]);
+}
+
+/** Each figure that both checkouts have, with this checkout's figure divided by the other's. */
+function ratioTable(ours: Results, theirs: NonNullable<Results["beside"]>): string {
+  const figuresOf = ({ goals, cells }: Pick<Results, "goals" | "cells">) =>
+    new Map([
+      ...goals.map(({ name, measured }) => [GOALS[name]?.[0], measured] as const),
+      ...cells.map(({ table, column, row, value }) => {
+        return [`${table}, ${column}: ${row}`, value] as const;
+      }),
+    ]);
+  const before = figuresOf(theirs);
+
+  const rows = [...figuresOf(ours)].flatMap(([title, value]) => {
+    const other = before.get(title);
+    if (typeof value !== "number" || typeof other !== "number") return [];
+    return [[title, rounded(value), rounded(other), other > 0 ? (value / other).toFixed(2) : "-"]];
+  });
+  return table([["", "this checkout", theirs.name, "ratio"], ...rows]);
 }
 
 function comparison(cells: readonly Cell[]): string {

@@ -1,7 +1,12 @@
+/** "typical" adds thermostats, advice, alerts and an open dashboard to the sensors and lamps. */
+export const SCENARIOS = ["typical", "sensors-only"] as const;
+export type Scenario = (typeof SCENARIOS)[number];
+
 /** The lengths and choices of a run. */
 export interface Options {
   readonly warmUpS: number;
   readonly seconds: number;
+  readonly scenario: Scenario;
   /** How many of the 500 devices use Bluetooth instead of MQTT. */
   readonly bluetooth: number;
   /** The percent of a core that each Pi gets in the section "restart". */
@@ -16,6 +21,8 @@ interface Section {
   readonly about: string;
   /** How long it takes with the default options. */
   readonly minutes: number;
+  /** If this other section is chosen too, the two measure at the same moment. */
+  readonly comparedWith?: string;
   load(): Promise<{
     /** Downloads what it needs. Throws with advice if it can't. */
     install?(): unknown;
@@ -67,6 +74,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   "home-assistant": {
     about: "500 devices on Home Assistant; then it loses power",
     minutes: 4,
+    comparedWith: "devices",
     load: () => import("./devices/home-assistant.ts"),
   },
   mesh: {

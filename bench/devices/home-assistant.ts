@@ -10,6 +10,7 @@ import type { Options } from "../sections.ts";
 import { beginStep, warmUp } from "../steps.ts";
 import {
   DEVICES,
+  heatersIn,
   measureCosts,
   PERIOD_MS,
   reportCosts,
@@ -46,7 +47,10 @@ export async function install(): Promise<{ python: string; version: string }> {
   }
 }
 
-function configurationWith(lamp: { on_url: string; off_url: string }): object {
+function configurationWith(
+  lamp: { on_url: string; off_url: string },
+  heaters: ReturnType<typeof heatersIn>,
+): object {
   const automation = (["on", "off"] as const).flatMap((state) => [
     {
       triggers: [{ trigger: "state", entity_id: "binary_sensor.motion", to: state }],
@@ -58,12 +62,21 @@ function configurationWith(lamp: { on_url: string; off_url: string }): object {
     },
   ]);
   const rest_command = { lamp_on: { url: lamp.on_url }, lamp_off: { url: lamp.off_url } };
-  return { recorder: {}, history: {}, webhook: {}, automation, rest_command };
+  const climate = heaters.map(({ room, target }, at) => ({
+    platform: "generic_thermostat",
+    name: room,
+    heater: `switch.heater_${at}`,
+    target_sensor: `sensor.air_${at}_temperature`,
+    target_temp: target,
+    initial_hvac_mode: "heat",
+  }));
+  return { recorder: {}, history: {}, webhook: {}, automation, rest_command, climate };
 }
 
 export async function measure(options: Options): Promise<void> {
   const { python, version } = await install();
-  const { mosquitto, url, lamp, send } = await startBroker(DEVICES);
+  const heaters = heatersIn(options.scenario);
+  const { mosquitto, url, lamp, send, heatersOn } = await startBroker(DEVICES, heaters);
   const assistant = await HomeAssistant.prepare(python);
   const callWebhook = (motion: Motion) =>
     fetch(`${assistant.url}/api/webhook/${motion}`, { method: "POST" }).then(
@@ -71,7 +84,7 @@ export async function measure(options: Options): Promise<void> {
       () => false,
     );
   const lamps = { mqtt: lamp, http: new Lamp(callWebhook) };
-  const configuration = configurationWith(await serveLamp(lamps.http));
+  const configuration = configurationWith(await serveLamp(lamps.http), heaters);
   await assistant.start(configuration);
   await assistant.connect(url);
   progress("it discovers the devices");
@@ -86,6 +99,7 @@ export async function measure(options: Options): Promise<void> {
     return length === SERIES;
   };
   await until("Home Assistant has all values", hasAll, PERIOD_MS / 2);
+  await until("half of the heaters are on", () => heatersOn.size === heaters.length / 2, 1_000);
 
   const column = `Home Assistant ${version}`;
   await warmUp(options);

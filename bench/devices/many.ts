@@ -7,7 +7,7 @@ export const install = requireMosquitto;
 
 export async function measure(options: Options): Promise<void> {
   const size = { devices: deviceIds(1_000), rooms: 300 };
-  const { pis, mosquitto } = await startOffice(0, size);
+  const { pis, mosquitto } = await startOffice({ ...options, bluetooth: 0 }, size);
   const table = "1,000 devices in 300 rooms";
   await measurePis(
     { table, profileName: "many-devices", budget: "manyDevicesMemory", pis, mosquitto },

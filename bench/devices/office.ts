@@ -21,11 +21,12 @@ import {
   until,
 } from "../measuring.ts";
 import { Lamp } from "../office/lamp.ts";
-import { COMPARED, progress, reportColumn, rounded } from "../report.ts";
+import { COMPARED, progress, reportColumn } from "../report.ts";
+import type { Scenario } from "../sections.ts";
 
 export const TABLE = COMPARED.table;
 export const PERIOD_MS = 10_000;
-/** Values go up and down by `step`, so that none is dropped as unchanged. */
+/** Values change by at least `step`, so that none is dropped as unchanged. */
 export const KINDS = [
   { kind: "temperature", start: 21, step: 0.2, unit: "°C", bthome: [0x02, 2, 100] },
   { kind: "humidity", start: 45, step: 1, unit: "%", bthome: [0x03, 2, 100] },
@@ -33,12 +34,30 @@ export const KINDS = [
   { kind: "light", start: 300, step: 60, unit: "lx", bthome: [0x05, 3, 100] },
   { kind: "co2", start: 600, step: 30, unit: "ppm", bthome: [0x12, 2, 1] },
 ] as const;
+/**
+ * A Pi writes the newest value of each sensor every 10 s, so now and then it skips one. If there
+ * were only two levels, the next value would then be the same, and count as unchanged for a minute.
+ */
+const LEVELS = 3;
 /** One try takes less than this. */
 const AT_ONCE_S = 3;
 const DEVICE_CLASSES: Record<string, string> = { light: "illuminance", co2: "carbon_dioxide" };
 export const deviceIds = (length: number) => Array.from({ length }, (_, at) => `air-${at}`);
 export const DEVICES = deviceIds(500);
 export const SERIES = DEVICES.length * KINDS.length;
+
+export const ROOMS = 100;
+
+/**
+ * A fifth of the rooms have a heater. Its room and its thermometer have the same number as it has.
+ * The rooms stay at about 21 °C, so half of the heaters are on.
+ */
+export function heatersIn(scenario: Scenario, rooms = ROOMS) {
+  const length = scenario === "typical" ? rooms / 5 : 0;
+  return Array.from({ length }, (_, at) => {
+    return { id: `heater-${at}`, room: `room-${at}`, target: at % 2 === 0 ? 22 : 20 };
+  });
+}
 
 export function requireMosquitto(): void {
   if (spawnSync("mosquitto", ["-h"]).error === undefined) return;
@@ -52,13 +71,16 @@ export function startDevices(
 ): void {
   atRate((ids.length * 1_000) / PERIOD_MS, (count) => {
     const round = Math.floor(count / ids.length);
-    const values = KINDS.map(({ start, step }) => start + step * (round % 2));
+    const values = KINDS.map(({ start, step }) => start + step * (round % LEVELS));
     send(ids[count % ids.length] ?? "", values, round);
   });
 }
 
-/** Starts mosquitto, and announces these devices, the sensor "motion" and the switch "lamp". */
-export async function startBroker(ids: readonly string[]) {
+/**
+ * Starts mosquitto, and announces these sensors and heaters, the sensor "motion" and the switch
+ * "lamp".
+ */
+export async function startBroker(ids: readonly string[], heaters: readonly { id: string }[]) {
   const [port] = await freePorts(1);
   const file = join(tmpdir(), "mosquitto.conf");
   // The default of 1,000 is less than the announcements that a new client gets at once.
@@ -75,7 +97,10 @@ export async function startBroker(ids: readonly string[]) {
     client.publish(topic, JSON.stringify(config), { retain: true });
   };
   announce("binary_sensor", "motion", "motion", { name: null, device_class: "motion" });
-  announce("switch", "lamp", "switch", { name: null, command_topic: "office/lamp/set" });
+  for (const id of ["lamp", ...heaters.map((heater) => heater.id)]) {
+    announce("switch", id, "switch", { name: null, command_topic: `office/${id}/set` });
+    client.publish(`office/${id}`, "OFF", { retain: true });
+  }
   for (const id of ids) {
     for (const { kind, unit } of KINDS) {
       announce("sensor", id, kind, {
@@ -86,17 +111,19 @@ export async function startBroker(ids: readonly string[]) {
     }
   }
   const lamp = new Lamp((motion) => client.publish("office/motion", motion.toUpperCase()));
-  client.publish("office/lamp", "OFF", { retain: true });
-  client.on("message", (_topic, state) => {
-    lamp.emit(String(state).toLowerCase());
-    client.publish("office/lamp", state, { retain: true });
+  const heatersOn = new Set<string>();
+  client.on("message", (topic, state) => {
+    if (topic === "office/lamp/set") lamp.emit(String(state).toLowerCase());
+    else if (String(state) === "ON") heatersOn.add(topic);
+    else heatersOn.delete(topic);
+    client.publish(topic.replace(/\/set$/, ""), state, { retain: true });
   });
-  await client.subscribeAsync("office/lamp/set");
+  await client.subscribeAsync("office/+/set");
   const send = (id: string, values: readonly number[]) => {
     const state = Object.fromEntries(KINDS.map(({ kind }, at) => [kind, values[at]]));
     client.publish(`office/${id}`, JSON.stringify(state));
   };
-  return { mosquitto, url, lamp, send };
+  return { mosquitto, url, lamp, send, heatersOn };
 }
 
 /** The costs of a system that runs steadily. */
@@ -132,11 +159,13 @@ export function reportCosts(table: string, column: string, costs: Costs): void {
 }
 
 export async function reportLamps(column: string, { mqtt, http }: Uses["lamps"]): Promise<void> {
-  const times = (ms: readonly number[]) => `${rounded(median(ms))}; ${rounded(Math.max(...ms))}`;
-  reportColumn(TABLE, column, {
-    "motion to lamp by MQTT, ms: median; worst": times(await mqtt.times()),
-    "motion to lamp by HTTP, ms: median; worst": times(await http.times()),
-  });
+  for (const [way, lamp] of Object.entries({ MQTT: mqtt, HTTP: http })) {
+    const times = await lamp.times();
+    reportColumn(TABLE, column, {
+      [`motion to lamp by ${way}, median ms`]: median(times),
+      [`motion to lamp by ${way}, worst ms`]: Math.max(...times),
+    });
+  }
 }
 
 /** Measures `start`, which starts the stopped machine and returns at its first answer. */

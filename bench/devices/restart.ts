@@ -1,5 +1,6 @@
 // The 8 Pis with 500 devices restart together on slow processors, just before a full hour ends.
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { silentLog } from "#base/log";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { decodeJournal, encodeJournal } from "#office/history/readings";
@@ -8,21 +9,22 @@ import { toSteps } from "#office/history/storage/bucket";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
 import type { SeriesName } from "#office/history/storage/segment";
 import type { MeshDocument } from "#office/nodes/schemas";
-import { corePercent, mean, nowMs } from "../measuring.ts";
+import { corePercent, mean, nowMs, processorMs } from "../measuring.ts";
 import { profile } from "../profile.ts";
-import { progress, reportGoal, rounded } from "../report.ts";
+import { progress, reportColumn, reportGoal, rounded } from "../report.ts";
 import type { Options } from "../sections.ts";
 import type { Pi } from "../service.ts";
 import { beginStep } from "../steps.ts";
 import { CoreShare } from "./core-share.ts";
 import { KINDS, PERIOD_MS, requireMosquitto, SERIES } from "./office.ts";
-import { readingsOf, startOffice } from "./watercooler.ts";
+import { isFresh, readingsOf, startOffice } from "./watercooler.ts";
 
 /** The Pis start this long before the end of the hour. */
 const BEFORE_END_MS = 20_000;
 /** Processor time is averaged over this time. */
 const WINDOW_S = 20;
 const TRYING_S = 360;
+const STEADY_S = 60;
 /** A Pi has time to spare while it uses less than this part of its share. */
 const BUSY_MAX = 0.8;
 /** The history of these rooms is compared. Their 40 devices are spread over all Pis. */
@@ -34,7 +36,7 @@ export function install(): void {
 }
 
 export async function measure(options: Options): Promise<void> {
-  const { pis, first } = await startOffice(options.bluetooth);
+  const { pis, first } = await startOffice(options);
   const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/node")));
   await Promise.all(pis.map((pi) => pi.end("SIGTERM")));
 
@@ -53,7 +55,8 @@ export async function measure(options: Options): Promise<void> {
       pi.start();
       shares[at]?.add(pi);
     }
-    await watchRecovery(pis, { hourMs, shiftMs }, options);
+    if (options.share === 100) await watchValues(pis, shiftMs);
+    else await watchRecovery(pis, { hourMs, shiftMs }, options);
   } finally {
     await Promise.all(pis.map((pi) => pi.end("SIGKILL")));
     for (const share of shares) share.remove();
@@ -65,6 +68,36 @@ interface Times {
   readonly hourMs: number;
   /** How far the clocks of the Pis are ahead. */
   readonly shiftMs: number;
+}
+
+/**
+ * At full speed, reports how long it takes until every Pi has a fresh value of every series, and
+ * goes on having one for a minute.
+ */
+async function watchValues(pis: readonly Pi[], shiftMs: number): Promise<void> {
+  const startMs = nowMs();
+  const elapsedS = () => (nowMs() - startMs) / 1_000;
+  let freshSinceS = Infinity;
+
+  while (elapsedS() < Math.min(TRYING_S, freshSinceS + STEADY_S)) {
+    await sleep(PERIOD_MS / 2);
+    const missing = await missingValues(pis, shiftMs);
+    progress(`${Math.round(elapsedS())} s: ${missing} values are missing on the worst Pi`);
+    freshSinceS = missing === 0 ? Math.min(freshSinceS, elapsedS()) : Infinity;
+  }
+
+  reportGoal("freshAgain", freshSinceS);
+  reportColumn("After a restart of all 8 Pis", "Watercooler", {
+    "s of processor time, average Pi": mean(pis.map(processorMs)) / 1_000,
+  });
+}
+
+/** The highest number of series of which a Pi has no value from the last three periods. */
+async function missingValues(pis: readonly Pi[], shiftMs: number): Promise<number> {
+  const sinceMs = Date.now() + shiftMs - 3 * PERIOD_MS;
+  const readings = await Promise.all(pis.map(readingsOf));
+  const fresh = readings.map((all) => all.filter((one) => isFresh(one, sinceMs)).length);
+  return SERIES - Math.min(...fresh);
 }
 
 async function watchRecovery(pis: readonly Pi[], times: Times, options: Options): Promise<void> {
@@ -101,10 +134,7 @@ async function lackOf(pis: readonly Pi[], { hourMs, shiftMs }: Times) {
   if (hours.includes("")) return "a Pi does not show its last hour";
   if (new Set(hours).size > 1) return "their last hour differs";
 
-  const sinceMs = Date.now() + shiftMs - 3 * PERIOD_MS;
-  const readings = await Promise.all(pis.map(readingsOf));
-  const fresh = readings.map((all) => all.filter(({ at }) => Date.parse(at) > sinceMs).length);
-  return Math.min(...fresh) < SERIES ? "a Pi lacks new values" : undefined;
+  return (await missingValues(pis, shiftMs)) > 0 ? "a Pi lacks new values" : undefined;
 }
 
 async function hashesOf(pi: Pi, hourMs: number): Promise<string> {

@@ -1,7 +1,6 @@
 // The office of 500 devices on 8 Pis.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { RealOffice } from "#test/support/real-office";
@@ -14,9 +13,11 @@ import { type Pi, startPis } from "../service.ts";
 import { beginStep, warmUp } from "../steps.ts";
 import {
   DEVICES,
+  heatersIn,
   KINDS,
   measureCosts,
   PERIOD_MS,
+  ROOMS,
   reportCosts,
   reportDeath,
   reportLamps,
@@ -28,12 +29,14 @@ import {
   TABLE,
 } from "./office.ts";
 import { replayedBluez } from "./replayed-bluez.ts";
+import { addAnnouncements, addHeaters, openDashboard } from "./typical-use.ts";
 
 const PIS = 8;
-const USUAL_SIZE = { devices: DEVICES, rooms: 100 };
+const USUAL_SIZE = { devices: DEVICES, rooms: ROOMS };
 /** The number of Pis that hear each Bluetooth device. */
 const LISTENERS = 3;
-const CHANGES_AT_ONCE = 20;
+/** The benchmark neither restarts this Pi alone nor cuts its power. */
+const DASHBOARD_PI = 4;
 /** Longer than the goal, so that a miss has a figure too. */
 const TRYING_S = 90;
 /** Long enough for a takeover. Nothing replaces the broker, however long we wait. */
@@ -44,7 +47,7 @@ export const install = requireMosquitto;
 
 export async function measure(options: Options): Promise<void> {
   const { warmUpS, seconds } = options;
-  const { pis, first, mosquitto, lamps } = await startOffice(options.bluetooth);
+  const { pis, first, mosquitto, lamps } = await startOffice(options);
   await measurePis(
     { table: TABLE, profileName: "devices", budget: "devicesMemory", pis, mosquitto },
     options,
@@ -66,8 +69,8 @@ export async function measure(options: Options): Promise<void> {
     readRoom: async () => (await first.text("/v1/rooms/room-1")).includes('"temperature"'),
     readChart: async () => (await changesIn(first, "room=room-1", KINDS[0], 600)) > 0,
     devicesSince: async (wallMs: number) => {
-      const fresh = (await readingsOf(first)).filter(({ at }) => Date.parse(at) > wallMs);
-      return new Set(fresh.map(({ device }) => device)).size;
+      const fresh = (await readingsOf(first)).filter((one) => isFresh(one, wallMs));
+      return fresh.length / KINDS.length;
     },
     useOwnSensor: async () => (await victim.push("box", 21)) > 0,
   });
@@ -124,11 +127,18 @@ async function publishedMessages(pi: Pi): Promise<number> {
  * Starts mosquitto, 8 Pis and the devices, of which this many use Bluetooth. Returns as soon as the
  * first Pi has a value of each. The second Pi switches the lamps.
  */
-export async function startOffice(bluetooth: number, { devices, rooms } = USUAL_SIZE) {
+export async function startOffice(
+  { bluetooth, scenario }: Pick<Options, "bluetooth" | "scenario">,
+  { devices, rooms } = USUAL_SIZE,
+) {
+  const heaters = heatersIn(scenario, rooms);
   const series = devices.length * KINDS.length;
   // Neighbours in the list differ in their way, so that both ways are busy all the time.
   const isRadio = (id: string) => (devices.indexOf(id) * bluetooth) % devices.length < bluetooth;
-  const broker = await startBroker(devices.filter((id) => !isRadio(id)));
+  const broker = await startBroker(
+    devices.filter((id) => !isRadio(id)),
+    heaters,
+  );
   const names = Array.from({ length: PIS }, (_, at) => `pi-${at}`);
   const radios = await Promise.all(
     bluetooth > 0 ? names.map((name) => replayedBluez(join(tmpdir(), name))) : [],
@@ -159,26 +169,29 @@ export async function startOffice(bluetooth: number, { devices, rooms } = USUAL_
     }
   });
   const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/node")));
-  const changes = devices.map((id, at) => {
+  const settings = devices.map((id, at) => {
     const way = isRadio(id)
       ? { platform: "bluetooth", mac: macOf(at) }
       : { platform: "mqtt_sensor", discovery_id: id };
     const place = { pi: ids[at % PIS]?.id, room: `room-${at % rooms}` };
-    return { key: `device/${id}`, value: { ...way, ...place, name: id } };
+    return [id, { ...way, ...place, name: id }] as const;
   });
   progress("adding the devices");
-  for (let at = 0; at < changes.length; at += CHANGES_AT_ONCE) {
-    const store = () => office.change(changes.slice(at, at + CHANGES_AT_ONCE));
-    // A Pi on a busy machine can close an idle connection just as the request arrives.
-    await store().catch(store);
-    await sleep(1_000);
-  }
+  await first.send("PUT", "/v1/office-file", { devices: Object.fromEntries(settings) });
   const hasAll = async () => {
     const { length } = await readingsOf(first);
     progress(`${length} of ${series} values`);
     return length === series;
   };
   await until("a Pi has all values", hasAll, PERIOD_MS / 2);
+
+  if (scenario === "typical") {
+    await addHeaters(pis, heaters);
+    const isHeating = () => broker.heatersOn.size === heaters.length / 2;
+    await until("half of the heaters are on", isHeating, 1_000);
+    await addAnnouncements(first);
+    await openDashboard(pis[DASHBOARD_PI] ?? first);
+  }
   return { office, pis, first, mosquitto: broker.mosquitto, lamps };
 }
 
@@ -196,6 +209,11 @@ function bthomePacket(values: readonly number[], round: number): Buffer {
 export async function readingsOf(pi: Pi): Promise<readonly ReadingDocument[]> {
   const all = (await pi.get<ReadingDocument[]>("/v1/readings")) ?? [];
   return all.filter(({ device }) => device.startsWith("air-"));
+}
+
+/** Whether a value was measured after this wall clock time, and can be relied on. */
+export function isFresh({ at, stale }: ReadingDocument, sinceMs: number): boolean {
+  return !stale && Date.parse(at) > sinceMs;
 }
 
 /** Counts how often the chart of the last seconds goes up or down. */

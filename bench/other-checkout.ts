@@ -1,0 +1,66 @@
+// Runs the benchmark of another checkout, for `--beside`. Each checkout uses its own benchmark, so
+// the two may have different APIs and data formats.
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+import type { Results } from "./report.ts";
+import type { Options } from "./sections.ts";
+
+const RUN = ["run", "--silent", "bench", "--"];
+
+export class OtherCheckout {
+  /** Its short commit hash, or else its folder. */
+  readonly name: string;
+  private readonly usage: string;
+  private child: ChildProcess | undefined;
+
+  /** Throws with advice if the folder has no benchmark that can wait for this one. */
+  constructor(private readonly folder: string) {
+    const output = { cwd: folder, encoding: "utf8" } as const;
+    this.usage = spawnSync("npm", [...RUN, "--help"], output).stdout ?? "";
+    if (!this.usage.includes("--before-step")) {
+      throw new Error(
+        `${folder} is not a checkout of Watercooler 0.3.0 or later. ` +
+          'Create one with "git worktree add FOLDER COMMIT".',
+      );
+    }
+
+    const commit = spawnSync("git", ["rev-parse", "--short", "HEAD"], output).stdout ?? "";
+    this.name = commit.trim() || folder;
+  }
+
+  /** Measures one section. Resolves to undefined if that checkout prints no results. */
+  async measure(section: string, options: Options): Promise<Results | undefined> {
+    const args = [...RUN, section, "--json", ...this.argumentsFor(options)];
+    const child = spawn("npm", args, { cwd: this.folder, stdio: "pipe", detached: true });
+    this.child = child;
+    child.stderr.on("data", (lines) => {
+      process.stderr.write(String(lines).replace(/^(?=.)/gm, `[${this.name}] `));
+    });
+
+    const [json] = await Promise.all([text(child.stdout), once(child, "close")]);
+    return json.startsWith("{") ? (JSON.parse(json) as Results) : undefined;
+  }
+
+  /** Asks a running measurement to end its processes. */
+  stop(): void {
+    const { pid, exitCode } = this.child ?? {};
+    // npm does not pass signals on, so the whole process group gets it.
+    if (pid !== undefined && exitCode === null) process.kill(-pid, "SIGTERM");
+  }
+
+  /** Leaves out the options that an older benchmark doesn't have. */
+  private argumentsFor(options: Options): readonly string[] {
+    const all = {
+      "--warm-up": options.warmUpS,
+      "--seconds": options.seconds,
+      "--bluetooth": options.bluetooth,
+      "--share": options.share,
+      "--scenario": options.scenario,
+      "--before-step": options.beforeStep,
+    };
+    return Object.entries(all)
+      .filter(([option, value]) => value !== undefined && this.usage.includes(option))
+      .flatMap(([option, value]) => [option, String(value)]);
+  }
+}
