@@ -6,7 +6,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/t
 import type { OutputRecord } from "../devices/outputs/tables.ts";
 import { aimOf } from "../thermostats/aim.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
-import type { OutputControl } from "./own-output.ts";
+import type { OutputControl } from "./machine/control.ts";
 import { trustedTemperature } from "./thermostat-wish.ts";
 
 /** A run has to gain this many °C within this time. With heavy walls, it gains 0.4 in an hour. */

@@ -9,7 +9,8 @@ import type { OutputDevice } from "../devices/devices.ts";
 import { BY_HAND_MS_MAX, type OutputRecord, rowsOf } from "../devices/outputs/tables.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { lastModeChoice } from "../rooms/targets/equipment.ts";
-import { byHandMs, type OutputControl } from "./own-output.ts";
+import type { OutputControl } from "./machine/control.ts";
+import { byHandMs, type ManualOverride } from "./machine/core.ts";
 import { switchTable } from "./tables.ts";
 
 /** The office's time wavers a little. Smaller moves of an end are not worth a write. */
@@ -57,7 +58,7 @@ export class LastRequest {
     if (control.request === undefined || control.request.who !== undefined) return;
     const { state, untilMs } = control.request;
     const latestMs = nowMs + byHandMs(state, config.longestRunMs);
-    control.request = { ...control.request, untilMs: Math.min(untilMs, latestMs) };
+    this.setOverride({ ...control.request, untilMs: Math.min(untilMs, latestMs) });
   }
 
   /** Sets the request of the output before a check. Returns the note for the output's row. */
@@ -76,18 +77,18 @@ export class LastRequest {
     const isNew = isChanged && this.arrival === "new";
     // A Pi that never heard of an "auto" can hand over the press of the button which that ended.
     const isEnded = isNew || (isChanged && request?.value.state === "auto");
-    if (isEnded) control.foreignRun = undefined;
+    if (isEnded) control.handle({ type: "foreign-run-overruled" });
     const before = isEnded ? undefined : control.request;
     const pressed =
       before?.who === undefined && nowMs < (before?.untilMs ?? 0) ? before : undefined;
-    control.request = pressed;
+    this.setOverride(pressed);
     if (state === "off") {
       const isPressedOn = pressed?.state === "on" && !pressed.isDoubtful && !isChanged;
-      if (!isPressedOn) control.request = { state, who, untilMs };
+      if (!isPressedOn) this.setOverride({ state, who, untilMs });
     } else if (state === "on" && !isChanged && before?.state === state && before.who === who) {
-      control.request = { state, who, untilMs: Math.min(untilMs, before.untilMs) };
+      this.setOverride({ state, who, untilMs: Math.min(untilMs, before.untilMs) });
     } else if (state === "on" && (isNew || this.wasObeyedElsewhere(device))) {
-      control.request = { state, who, untilMs };
+      this.setOverride({ state, who, untilMs });
       if (!isNew) this.arrival = "earlier";
     }
     const isOverruled = this.followMode(device);
@@ -102,6 +103,10 @@ export class LastRequest {
     };
   }
 
+  private setOverride(request: ManualOverride | undefined): void {
+    this.control.handle({ type: "override-changed", request });
+  }
+
   /**
    * Ends an "on" that is older than the thermostat's "off". A request is older if its ticket names
    * another choice of a mode, so no clock has a say. Returns whether the last request is older.
@@ -112,13 +117,13 @@ export class LastRequest {
     if (isAirConditioner(device.config.platform)) {
       // Its remote chooses a mode too, so the later choice counts.
       this.modeId ??= id;
-      if (this.modeId !== id && control.request?.who === undefined) control.request = undefined;
+      if (this.modeId !== id && control.request?.who === undefined) this.setOverride(undefined);
     }
 
     const isOverruled = request?.value.state === "on" && modeOfTicket(request.value.ticket) !== id;
     const isOlder = control.request?.who === undefined ? this.modeId !== id : isOverruled;
-    if (isOff && isOlder && control.request?.state === "on") control.request = undefined;
-    if (isOff && this.modeId !== id) control.foreignRun = undefined;
+    if (isOff && isOlder && control.request?.state === "on") this.setOverride(undefined);
+    if (isOff && this.modeId !== id) control.handle({ type: "foreign-run-overruled" });
 
     if (control.status !== undefined) this.modeId = id;
     return isOverruled;

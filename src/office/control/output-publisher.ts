@@ -20,7 +20,8 @@ import { jobsOf } from "../rooms/targets/equipment.ts";
 import { isEndUnconfirmed } from "../thermostats/output-state.ts";
 import type { Decision } from "./decide.ts";
 import type { LimitMemory } from "./effect-watch.ts";
-import type { OutputControl, OutputMemory } from "./own-output.ts";
+import type { OutputControl } from "./machine/control.ts";
+import type { OutputMemory } from "./machine/core.ts";
 import { OwnValve } from "./own-valve.ts";
 import type { Receipt } from "./receipt.ts";
 import { receiptTable } from "./tables.ts";
@@ -223,8 +224,8 @@ export class OutputPublisher {
       this.trip = { tripped: control.tripped, tripVersion };
     } else if (last !== undefined && highest > own) {
       this.trip = last;
-      if (last.tripped === undefined) control.resetTrip();
-      control.tripped = last.tripped;
+      if (last.tripped === undefined) control.handle({ type: "trip-reset" });
+      else control.handle({ type: "trip-learned", protection: last.tripped });
     }
   }
 

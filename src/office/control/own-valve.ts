@@ -7,11 +7,26 @@ import type { OutputRecord, UnitRecord } from "../devices/outputs/tables.ts";
 import { RemoteWatch, settingFor, settingOf } from "../thermostats/remote-watch.ts";
 import { type ValveRoom, ValveShift } from "../thermostats/valve-shift.ts";
 import { ValveWatch } from "../thermostats/valve-watch.ts";
-import { type Decision, decide, frostSetpoint } from "./decide.ts";
+import { type Decision, frostSetpoint } from "./decide.ts";
 import type { MeasuredFacts, OutputPolicy } from "./inputs.ts";
-import type { OutputControl, OutputMemory, OwnOutputParts } from "./own-output.ts";
-import { AGAIN_MS, answerOf, controlFacts } from "./own-output.ts";
-import type { Standing } from "./rules.ts";
+import {
+  answerOf,
+  type ControlPorts,
+  type OutputControl,
+  type Parting,
+} from "./machine/control.ts";
+import {
+  afterDecision,
+  afterOfficeEvent,
+  type ControlCore,
+  type ManualOverride,
+  NO_TRIP,
+  type OfficeEvent,
+  type OutputMemory,
+  trippedProtection,
+  type Verdict,
+} from "./machine/core.ts";
+import { AGAIN_MS } from "./machine/timing.ts";
 
 /** The gaps between commands for one setpoint. They grow, because each costs battery. */
 const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
@@ -41,10 +56,6 @@ interface Command {
  */
 export class OwnValve implements OutputControl {
   readonly hasTimer = false;
-  state: Switched;
-  sinceMs: Millis;
-  request: OutputMemory["request"];
-  tripped: string | undefined;
   sent: Switched | undefined;
   status: OutputControl["status"];
   /** The part of the wanted setpoint that the room's thermometer adds, in °C. */
@@ -70,20 +81,25 @@ export class OwnValve implements OutputControl {
   private nextReadMs: Millis = 0;
   private wasRead = false;
   private isClosed = false;
-  private standings: readonly (Standing | null)[] = [];
-  private checkedMs: Millis;
+  /** The state that it has in common with a switch. */
+  private core: ControlCore;
 
   constructor(
     private readonly driver: ValveDriver,
-    private readonly parts: Pick<OwnOutputParts, "clock" | "timers" | "onAnswer" | "rivals">,
+    private readonly ports: ControlPorts,
     former?: OutputMemory,
     row?: OutputRecord,
   ) {
-    this.checkedMs = parts.clock.monotonicMs();
-    this.state = former?.state ?? (driver.turnOff ? "off" : "on");
-    this.sinceMs = former?.sinceMs ?? this.checkedMs;
-    this.request = former?.request;
-    this.reportedMs = this.checkedMs;
+    const nowMs = ports.clock.monotonicMs();
+    this.core = {
+      state: former?.state ?? (driver.turnOff ? "off" : "on"),
+      sinceMs: former?.sinceMs ?? nowMs,
+      request: former?.request,
+      trip: NO_TRIP,
+      checkedMs: nowMs,
+      verdict: undefined,
+    };
+    this.reportedMs = nowMs;
 
     const unit = row?.valve?.unit;
     this.remote = driver.turnOff && new RemoteWatch(unit?.setting);
@@ -91,7 +107,23 @@ export class OwnValve implements OutputControl {
     this.job = unit.job;
     this.sent = row?.sent;
     this.isInterrupted = unit.setting === undefined && this.sent !== undefined;
-    this.learned.resume(Number(unit.shift) || 0, this.checkedMs);
+    this.learned.resume(Number(unit.shift) || 0, nowMs);
+  }
+
+  get state(): Switched {
+    return this.core.state;
+  }
+
+  get sinceMs(): Millis {
+    return this.core.sinceMs;
+  }
+
+  get request(): ManualOverride | undefined {
+    return this.core.request;
+  }
+
+  get tripped(): string | undefined {
+    return trippedProtection(this.core);
   }
 
   /** The part of its row with which the next Pi continues an air conditioner. */
@@ -108,7 +140,7 @@ export class OwnValve implements OutputControl {
 
   get mayRun(): boolean {
     // An air conditioner that was unplugged while it ran must not keep the heating off for ever.
-    if (this.remote && this.checkedMs - this.reportedMs > HOUR_MS) return false;
+    if (this.remote && this.core.checkedMs - this.reportedMs > HOUR_MS) return false;
     return this.state === "on" || this.status?.state === "on";
   }
 
@@ -117,27 +149,29 @@ export class OwnValve implements OutputControl {
   }
 
   get fault(): Fault | undefined {
-    const isLate = this.checkedMs - (this.lackingMs ?? this.checkedMs) > SLEEP_MS_MAX;
+    const isLate = this.core.checkedMs - (this.lackingMs ?? this.core.checkedMs) > SLEEP_MS_MAX;
     const warning = this.wanted === undefined ? undefined : this.report?.warning;
     const late = this.remote ? "unit-unconfirmed" : "valve-unconfirmed";
     // A valve in the wrong mode confirms nothing, so the warning is the cause of the others.
     return this.failure ?? warning ?? (isLate ? fault(late) : this.watch.fault);
   }
 
-  /** A valve has no protection that trips. */
-  resetTrip(): void {}
+  handle(event: OfficeEvent): void {
+    this.core = afterOfficeEvent(this.core, event);
+  }
 
-  check(policy: OutputPolicy, measured: MeasuredFacts) {
-    const nowMs = this.parts.clock.monotonicMs();
-    const facts = controlFacts(this, measured, this.standings, this.checkedMs, nowMs);
-    const decision = decide(policy, facts);
+  check(policy: OutputPolicy, measured: MeasuredFacts): Verdict {
+    const nowMs = this.ports.clock.monotonicMs();
+    const decided = afterDecision(this.core, policy, measured, nowMs);
+    const { decision } = decided.verdict;
+    this.core = decided;
+
     this.job = policy.kind ?? this.job;
     const setpoint = this.shifted(policy, measured, decision, nowMs);
-    this.standings = decision.standings;
-    this.checkedMs = nowMs;
+
     // Frost, an open window and cooling end the hour of the knob.
     const isKnobOver = setpoint !== undefined || decision.reason.type === "left-alone";
-    if (isKnobOver && this.request?.who === undefined) this.request = undefined;
+    if (isKnobOver && this.request?.who === undefined) this.setOverride(undefined);
     if (setpoint !== this.wanted) {
       this.nextReadMs = nowMs;
       this.status &&= { ...this.status, setpoint: undefined };
@@ -145,22 +179,23 @@ export class OwnValve implements OutputControl {
     this.wanted = setpoint;
     this.frost = frostSetpoint(policy);
     if (nowMs >= this.nextReadMs && !this.isClosed) this.call ??= this.visit(nowMs);
-    return { facts, decision };
+    return decided.verdict;
   }
 
   /** Most valves answer a command within a second. */
   dueMs(): Millis {
-    const isJustSent = this.call === undefined && this.nextReadMs - this.checkedMs <= SECOND_MS;
+    const isJustSent =
+      this.call === undefined && this.nextReadMs - this.core.checkedMs <= SECOND_MS;
     return isJustSent ? SECOND_MS : Number.POSITIVE_INFINITY;
   }
 
   /** The valve keeps its setpoint: without a Pi, that is better than a cold room. */
-  async close(how: Parameters<OutputControl["close"]>[0]): Promise<void> {
+  async close(how: Parting): Promise<void> {
     this.isClosed = true;
     await this.call;
     if (how === "removed" && this.wanted !== undefined && this.shift !== 0) {
       // Nothing would ever end the shift. A failure has no card to appear on any more.
-      await answerOf(this.parts.timers, this.send(this.wanted - this.shift)).catch(() => {});
+      await answerOf(this.ports.timers, this.send(this.wanted - this.shift)).catch(() => {});
     }
     await this.driver.close();
   }
@@ -193,7 +228,7 @@ export class OwnValve implements OutputControl {
   }
 
   private async visit(nowMs: Millis): Promise<void> {
-    const { timers, onAnswer } = this.parts;
+    const { timers, onAnswer } = this.ports;
     this.nextReadMs = nowMs + AGAIN_MS;
     try {
       const report = await answerOf(timers, this.driver.read());
@@ -237,17 +272,17 @@ export class OwnValve implements OutputControl {
     const isLate = isRecent && (holds(command.overtaken) || holds(command.former));
     if (command?.isHeld && setpoint === command.former) command.former = undefined;
     // Another Pi may have set the valve while this one was frozen.
-    if (command && this.parts.rivals.wasFrozenSince(nowMs - THAW_MS)) command.isHeld = false;
+    if (command && this.ports.rivals().wasFrozenSince(nowMs - THAW_MS)) command.isHeld = false;
     if (isByProgram) {
       // A valve can report the schedule's setpoint before its preset.
-      if (request?.who === undefined) this.request = undefined;
+      if (request?.who === undefined) this.setOverride(undefined);
     } else if (command?.isHeld && setpoint !== undefined && !holds(command.setpoint) && !isLate) {
-      const isDoubtful = this.parts.rivals.maySwitchSince(nowMs);
-      this.request = { state, untilMs: nowMs + HOUR_MS, isDoubtful };
+      const isDoubtful = this.ports.rivals().maySwitchSince(nowMs);
+      this.setOverride({ state, untilMs: nowMs + HOUR_MS, isDoubtful });
       this.wanted = undefined;
     } else if (this.wanted === undefined) {
       this.command = undefined;
-      if (request && setpoint !== undefined) this.request = { ...request, state };
+      if (request && setpoint !== undefined) this.setOverride({ ...request, state });
     }
     if (command) command.isHeld = holds(command.setpoint);
     const isHeld = this.wanted === undefined || holds(nearest(this.wanted));
@@ -264,7 +299,7 @@ export class OwnValve implements OutputControl {
 
   /** A setting that no Pi has sent is a person's, also the one with which a unit is adopted. */
   private noticeUnit(remote: RemoteWatch, report: ValveStatus, nowMs: Millis): void {
-    const { rivals } = this.parts;
+    const rivals = this.ports.rivals();
     const { mode, unit, isHeating, nearest } = report;
     const setting = settingOf(report);
     const state = mode === "off" ? "off" : "on";
@@ -276,14 +311,11 @@ export class OwnValve implements OutputControl {
       const isByPi =
         report.isByProgram || this.isInterrupted || rivals.wasFrozenSince(nowMs - THAW_MS);
       if (isForeign && !isByPi && (this.wanted === undefined || !holds(this.wanted))) {
-        this.request = {
-          state,
-          untilMs: nowMs + HOUR_MS,
-          isDoubtful: rivals.maySwitchSince(nowMs),
-        };
+        const isDoubtful = rivals.maySwitchSince(nowMs);
+        this.setOverride({ state, untilMs: nowMs + HOUR_MS, isDoubtful });
         this.wanted = undefined;
       } else if (isForeign && this.request?.who === undefined) {
-        this.request &&= { ...this.request, state };
+        this.setOverride(this.request && { ...this.request, state });
       }
       this.isInterrupted = false;
       this.reportedMs = nowMs;
@@ -320,7 +352,7 @@ export class OwnValve implements OutputControl {
     if (state === "on") this.begin(state, nowMs);
     const gapMs = Math.min(Math.max(atMs - firstMs, REPEAT_MS.min), REPEAT_MS.max);
     if (isHeld ? overtaken === undefined || atMs >= firstMs : nowMs < atMs + gapMs) return;
-    await answerOf(this.parts.timers, this.send(setpoint));
+    await answerOf(this.ports.timers, this.send(setpoint));
     this.sent = state;
     command.atMs = nowMs;
     this.nextReadMs = nowMs + SECOND_MS;
@@ -331,14 +363,15 @@ export class OwnValve implements OutputControl {
     if (remote === undefined) return driver.set(setpoint);
 
     const setting = setpoint === OFF ? "off" : settingFor(job, setpoint);
-    remote.noteCommand(setting, this.parts.clock.monotonicMs());
+    remote.noteCommand(setting, this.ports.clock.monotonicMs());
     await (setpoint === OFF ? driver.turnOff?.() : driver.set(setpoint, job));
   }
 
   private begin(state: Switched, nowMs: Millis): void {
-    if (state !== this.state) {
-      this.state = state;
-      this.sinceMs = nowMs;
-    }
+    if (state !== this.state) this.core = { ...this.core, state, sinceMs: nowMs };
+  }
+
+  private setOverride(request: ManualOverride | undefined): void {
+    this.handle({ type: "override-changed", request });
   }
 }

@@ -30,6 +30,7 @@ import { comparePresses } from "./divided/presses.ts";
 import { EffectWatch, RunLimit } from "./effect-watch.ts";
 import { type MeasuredFacts, measuredFacts, type OutputPolicy } from "./inputs.ts";
 import { LastRequest, NewRequests } from "./last-request.ts";
+import type { OutputControl } from "./machine/control.ts";
 import {
   type Checked,
   lastTripRow,
@@ -38,7 +39,7 @@ import {
   pressIn,
   REFRESH_MS,
 } from "./output-publisher.ts";
-import { type OutputControl, OwnOutput } from "./own-output.ts";
+import { OwnOutput } from "./own-output.ts";
 import { OwnValve } from "./own-valve.ts";
 import { receiptOf } from "./receipt.ts";
 import { ruleTime } from "./rules.ts";
@@ -225,10 +226,8 @@ export class ServedOutputs implements Service {
     const isUnknown = driver.read === undefined && former?.origin === self;
     // A compressor may have run until a moment ago.
     const isJustAdded = former === undefined && device.pi === self && config.kind !== "cooling";
-    const parts = {
-      safe: config.safe,
-      isJustAdded,
-      rivals: isInNetwork(device) ? this.missing : NO_RIVALS,
+    const ports = {
+      rivals: isInNetwork(device) ? () => this.missing.look() : () => NO_RIVALS,
       clock,
       timers,
       onAnswer: () => this.check(own),
@@ -236,13 +235,13 @@ export class ServedOutputs implements Service {
     const memory = former && !isUnknown ? memoryIn(former, clock) : undefined;
     const control =
       "switch" in driver
-        ? new OwnOutput({ ...parts, driver }, memory)
-        : new OwnValve(driver, parts, memory, former?.value);
+        ? new OwnOutput(driver, ports, { safe: config.safe, isJustAdded }, memory)
+        : new OwnValve(driver, ports, memory, former?.value);
     const effect = new EffectWatch();
     const limit = new RunLimit(former?.value);
     const heard = former?.value.heard;
     const request = new LastRequest(context, this.requests, control, device, heard, () => {
-      control.resetTrip();
+      control.handle({ type: "trip-reset" });
       limit.confirm();
       effect.reset();
     });
@@ -271,7 +270,7 @@ export class ServedOutputs implements Service {
     // The name and the room can change while the driver stays open.
     const device = this.served.get(own.device.id)?.device;
     if (device === undefined || this.isStopped) return;
-    this.missing.look();
+    const rivals = this.missing.look();
     if (this.missing.dazedMs > 0) {
       own.cancelCheck = timers.set(this.missing.dazedMs, () => this.check(own));
       return;
@@ -295,9 +294,9 @@ export class ServedOutputs implements Service {
     };
     const heard = own.request.apply(device, room);
     comparePresses(this.context, device, control, heard?.wallMs);
-    continuePause(this.context, device, control, this.missing);
+    continuePause(this.context, device, control, rivals);
     const hasLeft = mesh.isClone || mesh.isForgotten;
-    if (hasLeft) control.request = undefined;
+    if (hasLeft) control.handle({ type: "override-changed", request: undefined });
     const needsRooms = !hasLeft && (bounds.kind !== undefined || rules.length > 0);
     const rooms = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];
     const isSimulated = this.devices.isSimulated(own.device);

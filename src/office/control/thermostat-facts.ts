@@ -20,7 +20,7 @@ import { isRunning, jobIn, presentRow } from "../thermostats/output-state.ts";
 import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
 import { type ControlFacts, type MeasuredFacts, type OutputPolicy, readingFact } from "./inputs.ts";
-import { TIMER_OVER_MS } from "./own-output.ts";
+import { TIMER_OVER_MS } from "./machine/timing.ts";
 import type { OwnValve } from "./own-valve.ts";
 import { thermostatWish, trustedTemperature } from "./thermostat-wish.ts";
 

@@ -46,7 +46,7 @@ async function playWeek(intakeError: number, announced: object) {
     ...deps,
     openBroker: broker.opener({ host: { process: 1 } }),
   });
-  const control = new OwnValve(driver, { ...deps, rivals: NO_RIVALS, onAnswer: () => {} });
+  const control = new OwnValve(driver, { ...deps, rivals: () => NO_RIVALS, onAnswer: () => {} });
 
   const errors: number[] = [];
   const commands: number[] = [];

@@ -50,7 +50,7 @@ class Room {
       if (afterMs < 1_000) queueMicrotask(run);
       return () => {};
     };
-    const parts = { clock, timers: { set }, rivals: NO_RIVALS, onAnswer: () => {} };
+    const parts = { clock, timers: { set }, rivals: () => NO_RIVALS, onAnswer: () => {} };
     const openBroker = this.broker.opener({ host: { process: 1 } });
     const config = { discovery_id: zigbeeId(1), entity: "climate", ...settings };
     announceZigbee(this.broker, 1, "valve", { "climate/climate": { ...CLIMATE, ...climate } });

@@ -11,7 +11,10 @@ const FROZEN_MS = 10 * SECOND_MS;
 /** A Pi that was frozen has dropped its dead links, and given their Pis up, after these times. */
 const WAKING_MS = { links: SECOND_MS, pis: SILENT_MS + 15 * SECOND_MS };
 
-/** The other Pis that may switch a device too. Times are monotonic. */
+/**
+ * The other Pis that may switch a device too, as known at one moment. Its answers never change, so
+ * pure functions may ask it. Times are monotonic.
+ */
 export interface Rivals {
   /** Whether one may have switched it since then. */
   maySwitchSince(sinceMs: Millis): boolean;
@@ -32,7 +35,7 @@ export const NO_RIVALS: Rivals = {
  * Watches for Pis that are out of contact. Nothing tells a dead Pi from one behind a cut, which
  * serves the devices in the network too.
  */
-export class MissingPis implements Rivals {
+export class MissingPis {
   private lookedMs: Millis | undefined;
   private thawedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The end of the last freeze that was long enough for another Pi to become silent. */
@@ -53,11 +56,11 @@ export class MissingPis implements Rivals {
     return missedMs >= wokeMs && context.clock.monotonicMs() < wokeMs + WAKING_MS.pis;
   }
 
-  /** Has to be called every few seconds, and before each decision. */
-  look(): void {
+  /** Returns the present rivals. Call it every few seconds, and before each decision. */
+  look(): Rivals {
     const { replica, self, clock } = this.context;
     const nowMs = clock.monotonicMs();
-    if (nowMs === this.lookedMs) return;
+    if (nowMs === this.lookedMs) return this.snapshot(nowMs);
 
     const gapMs = nowMs - (this.lookedMs ?? nowMs);
     if (gapMs > FROZEN_MS) this.thawedMs = nowMs;
@@ -69,20 +72,16 @@ export class MissingPis implements Rivals {
     const count =
       absentNodes(replica, self, nowMs).length + silentNodes(replica, self, nowMs).length;
     this.givenUp = { count, grownMs: count > this.givenUp.count ? nowMs : this.givenUp.grownMs };
+    return this.snapshot(nowMs);
   }
 
-  maySwitchSince(sinceMs: Millis): boolean {
-    this.look();
-    return sinceMs < this.missedMs + LET_GO_MS;
-  }
-
-  wasFrozenSince(sinceMs: Millis): boolean {
-    this.look();
-    return sinceMs < this.thawedMs;
-  }
-
-  mayTakeOver(readMs: Millis): boolean {
+  private snapshot(nowMs: Millis): Rivals {
+    const { missedMs, thawedMs } = this;
     const { count, grownMs } = this.givenUp;
-    return count > 0 && this.context.clock.monotonicMs() < Math.max(readMs, grownMs) + TAKEOVER_MS;
+    return {
+      maySwitchSince: (sinceMs) => sinceMs < missedMs + LET_GO_MS,
+      wasFrozenSince: (sinceMs) => sinceMs < thawedMs,
+      mayTakeOver: (readMs) => count > 0 && nowMs < Math.max(readMs, grownMs) + TAKEOVER_MS,
+    };
   }
 }

@@ -1,7 +1,7 @@
 import type { FeatureContext } from "#feature/feature";
 import type { OutputDevice } from "../../devices/devices.ts";
 import { rowsOf } from "../../devices/outputs/tables.ts";
-import type { OutputControl } from "../own-output.ts";
+import type { OutputControl } from "../machine/control.ts";
 import type { Rivals } from "./missing-pis.ts";
 
 /**
@@ -22,6 +22,6 @@ export function continuePause(
     // The row has waited for the end of the cut. Only the clocks tell for how long.
     const byClocksMs = clock.monotonicMs() - (clock.wallMs() - value.wallMs);
     const beganMs = Math.min(byClocksMs, heardMs - value.ageMs);
-    control.sinceMs = Math.max(control.sinceMs, beganMs);
+    control.handle({ type: "pause-learned", sinceMs: beganMs });
   }
 }

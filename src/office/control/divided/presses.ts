@@ -4,8 +4,9 @@ import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { OutputDevice } from "../../devices/devices.ts";
 import { rowsOf } from "../../devices/outputs/tables.ts";
+import type { OutputControl } from "../machine/control.ts";
+import { byHandMs } from "../machine/core.ts";
 import { memoryIn, pressIn } from "../output-publisher.ts";
-import { byHandMs, type OutputControl } from "../own-output.ts";
 import { OwnValve } from "../own-valve.ts";
 
 /** A row is news for this long after it has arrived. */
@@ -41,7 +42,8 @@ export function comparePresses(
     // The other half can't tell this Pi's command to an air conditioner from the remote.
     const isOwnOff = control instanceof OwnValve && control.unit && control.sent === "off";
     if (isOwnOff && request?.isDoubtful === 1) continue;
-    control.request ??= memoryIn(row, clock).request;
+    if (control.request !== undefined) continue;
+    control.handle({ type: "override-changed", request: memoryIn(row, clock).request });
   }
 
   const { request } = control;
@@ -58,5 +60,5 @@ export function comparePresses(
     const isOwn = origin === self && value.isHandover !== 1;
     return value.switchedApart === request.state && (isLater || isOwn);
   });
-  if (isExplained) control.request = undefined;
+  if (isExplained) control.handle({ type: "override-changed", request: undefined });
 }

@@ -1,0 +1,130 @@
+// The state that switches, valves and air conditioners have in common, and the pure functions that
+// change it.
+
+import type { Switched } from "#base/readings/output";
+import { HOUR_MS, type Millis } from "#base/time/time";
+import { type Decision, decide } from "../decide.ts";
+import type { ControlFacts, MeasuredFacts, OutputPolicy } from "../inputs.ts";
+
+/** The time of something that is not going to happen. */
+export const NEVER = Number.POSITIVE_INFINITY;
+
+/** A manual override that is in effect. */
+export interface ManualOverride {
+  readonly state: Switched;
+  /** Undefined if somebody switched the device itself, or used another program. */
+  readonly who?: string | undefined;
+  readonly untilMs: Millis;
+  /** The change may also have been the command of a Pi behind a network partition. */
+  readonly isDoubtful?: boolean | undefined;
+}
+
+/** The state of the device's own protection, which opens the relay on overload, for example. */
+export type Trip =
+  | { readonly name: "none" }
+  | { readonly name: "tripped"; readonly protection: string }
+  /** A person has reset the trip. The device may go on reporting it until it is switched on. */
+  | { readonly name: "reset" };
+
+export const NO_TRIP: Trip = { name: "none" };
+
+/** A decision, with the facts on which it was based. */
+export interface Verdict {
+  readonly facts: ControlFacts;
+  readonly decision: Decision;
+}
+
+/** All times are on the monotonic clock. */
+export interface ControlCore {
+  /** The state to which the safety limits apply, and when it began. */
+  readonly state: Switched;
+  readonly sinceMs: Millis;
+  readonly request: ManualOverride | undefined;
+  readonly trip: Trip;
+  /** The time and the result of the last check. There is no result before the first check. */
+  readonly checkedMs: Millis;
+  readonly verdict: Verdict | undefined;
+}
+
+/** The part of an output that outlives a process, and moves to the next Pi in a failover. */
+export interface OutputMemory extends Pick<ControlCore, "state" | "sinceMs" | "request"> {
+  /** When the state was last confirmed. */
+  readonly knownMs: Millis;
+  /** The protection that has opened the relay, such as "overload". */
+  readonly tripped: string | undefined;
+  /** A silent device was told to end a run, and has not confirmed that. */
+  readonly isEndUnconfirmed?: boolean;
+  /** The present state, if a Pi switched to it during a network partition. */
+  readonly switchedApart?: Switched | undefined;
+}
+
+/** News from people and from other Pis. These events take effect at the next check. */
+export type OfficeEvent =
+  /** A manual override begins, changes or ends. */
+  | { readonly type: "override-changed"; readonly request: ManualOverride | undefined }
+  /** A person's choice replaces a run that another Pi or the device's button may have begun. */
+  | { readonly type: "foreign-run-overruled" }
+  /** Another Pi has seen the protection trip. */
+  | { readonly type: "trip-learned"; readonly protection: string }
+  | { readonly type: "trip-reset" }
+  /** Another Pi switched the device off at this time, so the pause can't have begun earlier. */
+  | { readonly type: "pause-learned"; readonly sinceMs: Millis };
+
+/** Returns the state after an event of the office. */
+export function afterOfficeEvent<Core extends ControlCore>(core: Core, event: OfficeEvent): Core {
+  switch (event.type) {
+    case "override-changed":
+      return event.request === core.request ? core : { ...core, request: event.request };
+    case "trip-learned":
+      return { ...core, trip: { name: "tripped", protection: event.protection } };
+    case "trip-reset":
+      return core.trip.name === "tripped" ? { ...core, trip: { name: "reset" } } : core;
+    case "pause-learned":
+      return { ...core, sinceMs: Math.max(core.sinceMs, event.sinceMs) };
+    case "foreign-run-overruled":
+      // Only a switch keeps track of such runs. See `transition.ts`.
+      return core;
+  }
+}
+
+/** Ends a manual override that has expired, and decides the desired state. */
+export function afterDecision<Core extends ControlCore>(
+  core: Core,
+  policy: OutputPolicy,
+  measured: MeasuredFacts,
+  nowMs: Millis,
+): Core & { readonly verdict: Verdict } {
+  const request = nowMs < (core.request?.untilMs ?? NEVER) ? core.request : undefined;
+  const standings = core.verdict?.decision.standings ?? [];
+
+  const facts: ControlFacts = {
+    readings: measured.readings,
+    targets: measured.targets,
+    occupancy: measured.occupancy,
+    time: measured.time,
+    thermostat: measured.thermostat,
+    demand: measured.demand,
+    opposite: measured.opposite,
+    request: request && { state: request.state, who: request.who },
+    tripped: trippedProtection(core),
+    state: core.state,
+    lastedMs: Math.floor(nowMs - core.sinceMs),
+    standings: standings.map(
+      (one) =>
+        one && { state: one.state, lastedMs: Math.round(one.lastedMs + nowMs - core.checkedMs) },
+    ),
+  };
+
+  const verdict = { facts, decision: decide(policy, facts) };
+  return { ...core, request, checkedMs: nowMs, verdict };
+}
+
+/** The name of the protection that keeps the device off, or undefined if none does. */
+export function trippedProtection({ trip }: ControlCore): string | undefined {
+  return trip.name === "tripped" ? trip.protection : undefined;
+}
+
+/** How long a manual override lasts if the person gives no duration. */
+export function byHandMs(state: Switched, longestRunMs: Millis): Millis {
+  return state === "on" ? Math.min(HOUR_MS, longestRunMs) : HOUR_MS;
+}

@@ -1,0 +1,79 @@
+// Answers questions about the state of a switch, without changing it.
+
+import { type Fault, fault, whileMaybeOn } from "#base/problems/fault";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { OutputStatus } from "#firmware-bridge/outputs/driver";
+import { type Moment, repeatAtMs } from "./commands.ts";
+import { NEVER, trippedProtection } from "./core.ts";
+import type { SwitchMachine } from "./states.ts";
+import { AGAIN_MS, REPEAT_MS, TIMER_OVER_MS } from "./timing.ts";
+
+/** A plug's meter follows its relay within this time, and then shows less than this power. */
+const METER_LAG_MS = 30 * SECOND_MS;
+const OFF_WATTS_MAX = 20;
+/** A device that can be read must confirm a command, or its first repeat, within this time. */
+const CONFIRM_MS_MAX = REPEAT_MS.min + 15 * SECOND_MS;
+
+/** The device's last report, or undefined if there is none that can be trusted. */
+export function statusOf({ contact }: SwitchMachine): OutputStatus | undefined {
+  return contact.name === "reporting" ? contact.status : undefined;
+}
+
+/** Whether the device is on, or may be. Without news, only its own timer makes sure it is not. */
+export function mayRun(machine: SwitchMachine, nowMs: Millis): boolean {
+  const { device, reads, state } = machine;
+  const { last, isEndUnconfirmed } = machine.commands;
+  if (isEndUnconfirmed) return true;
+
+  const isStarting = last?.state === "on" && last.isOpen;
+  if (state === "off" && !isStarting) return false;
+  if (!device.hasTimer || device.safe === "on") return true;
+
+  const lastContactMs = Math.max(reads.knownMs, last?.atMs ?? device.openedMs);
+  return nowMs <= lastContactMs + TIMER_OVER_MS;
+}
+
+/** The most important fault of the device, or else its warning, or else undefined. */
+export function faultOf(machine: SwitchMachine, nowMs: Millis): Fault | undefined {
+  const status = statusOf(machine);
+  const failure = failureOf(machine);
+  if (failure === undefined) return status?.warning;
+
+  return status?.state !== "off" && mayRun(machine, nowMs) ? whileMaybeOn(failure) : failure;
+}
+
+/** The time until something changes by itself, in whole milliseconds. Infinite if nothing does. */
+export function dueInMs(machine: SwitchMachine, moment: Moment): Millis {
+  const { nowMs, policy } = moment;
+  const { state, sinceMs, contact, commands, request, timerEndsMs } = machine;
+  const isFailing = contact.name === "unreachable" || commands.failure !== undefined;
+
+  const deadlines = [
+    isFailing ? nowMs + AGAIN_MS : NEVER,
+    sinceMs + (state === "on" ? policy.longestRunMs : policy.shortestPauseMs),
+    request?.untilMs ?? NEVER,
+    repeatAtMs(machine, moment),
+    timerEndsMs,
+  ];
+  return Math.ceil(Math.min(...deadlines.filter((atMs) => atMs > nowMs)) - nowMs);
+}
+
+function failureOf(machine: SwitchMachine): Fault | undefined {
+  const { contact, commands, checkedMs } = machine;
+  if (contact.name === "unreachable") return contact.fault;
+  if (isRelayStuck(machine)) return fault("relay-stuck");
+
+  const protection = trippedProtection(machine);
+  if (protection) return fault("plug-tripped", { protection });
+  if (commands.failure !== undefined) return commands.failure;
+
+  const isOverdue = checkedMs - commands.unconfirmedSinceMs >= CONFIRM_MS_MAX;
+  return isOverdue ? fault("plug-silent") : undefined;
+}
+
+/** Whether the device has been off for a while, and still draws power. */
+function isRelayStuck(machine: SwitchMachine): boolean {
+  const { state, powerW = 0 } = statusOf(machine) ?? {};
+  const hasMeterSettled = machine.reads.knownMs - machine.sinceMs > METER_LAG_MS;
+  return state === "off" && hasMeterSettled && powerW > OFF_WATTS_MAX;
+}

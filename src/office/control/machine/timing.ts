@@ -1,0 +1,24 @@
+// The durations that several parts of the controller depend on.
+
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+
+/** A device is read, and a failed command is repeated, at the first check after this time. */
+export const AGAIN_MS = 4 * SECOND_MS;
+
+/** A device that takes longer to answer counts as unreachable. */
+export const ANSWER_MS_MAX = 8 * SECOND_MS;
+
+/** Devices count their timers and their uptime in whole seconds, so comparisons need some slack. */
+export const SLACK_MS = 2 * SECOND_MS;
+
+/**
+ * A device with a timer of its own returns to its safe state this long after the last command, even
+ * if all Pis have died. The Pi renews the timer when half of it is left.
+ */
+export const DEVICE_TIMER_MS = 2 * MINUTE_MS;
+
+/** By this time after the last command, the device's timer has certainly ended. */
+export const TIMER_OVER_MS = DEVICE_TIMER_MS + ANSWER_MS_MAX;
+
+/** The gaps between commands that nothing confirms. They grow, because air conditioners beep. */
+export const REPEAT_MS = { min: 30 * SECOND_MS, max: 10 * MINUTE_MS };

@@ -1,0 +1,235 @@
+// The transition function of the controller of a switch. It is pure: the time and the answers of
+// the device arrive as events, and calls to the device leave as effects.
+
+import type { Fault } from "#base/problems/fault";
+import type { Switched } from "#base/readings/output";
+import type { Millis } from "#base/time/time";
+import type { OutputStatus } from "#firmware-bridge/outputs/driver";
+import type { Rivals } from "../divided/missing-pis.ts";
+import type { MeasuredFacts } from "../inputs.ts";
+import {
+  afterCommandFailed,
+  afterCommandSent,
+  needsCommand,
+  type Occasion,
+  startCommand,
+} from "./commands.ts";
+import type { Parting } from "./control.ts";
+import { afterDecision, afterOfficeEvent, type OfficeEvent } from "./core.ts";
+import { afterReport } from "./reports.ts";
+import {
+  isBlind,
+  type Phase,
+  type Reading,
+  type Switching,
+  type SwitchMachine,
+  stanceIn,
+  withAssumedState,
+  withoutReport,
+} from "./states.ts";
+import { AGAIN_MS, DEVICE_TIMER_MS } from "./timing.ts";
+
+/** It is time to decide again. */
+interface Check extends Occasion {
+  readonly type: "check";
+  readonly measured: MeasuredFacts;
+}
+
+type ReadResult =
+  | {
+      readonly type: "read-answered";
+      /** Undefined if the device has no state to report. */
+      readonly status: OutputStatus | undefined;
+      readonly nowMs: Millis;
+      readonly rivals: Rivals;
+    }
+  | { readonly type: "read-failed"; readonly fault: Fault };
+
+type CommandResult =
+  | { readonly type: "command-sent"; readonly nowMs: Millis }
+  | { readonly type: "command-failed"; readonly fault: Fault };
+
+/** The last call has ended, so the device can be freed. */
+interface Close {
+  readonly type: "close";
+  readonly how: Parting;
+  readonly nowMs: Millis;
+}
+
+export type SwitchEvent =
+  | Check
+  | ReadResult
+  | CommandResult
+  | OfficeEvent
+  /** This Pi stops serving the device. "close" follows when no call is pending. */
+  | { readonly type: "stop" }
+  | Close;
+
+export type SwitchEffect =
+  /** Read the device, and answer with a `ReadResult`. */
+  | { readonly type: "read" }
+  /** Send a command, and answer with a `CommandResult` unless the machine is closed. */
+  | { readonly type: "switch"; readonly to: Switched; readonly forMs: Millis }
+  /** Collect fresh facts, and answer with a `Check` at once. */
+  | { readonly type: "request-check" }
+  /** Take back our settings on the device. */
+  | { readonly type: "release" }
+  | { readonly type: "disconnect" };
+
+export interface SwitchStep {
+  readonly machine: SwitchMachine;
+  /** To be carried out in this order. */
+  readonly effects: readonly SwitchEffect[];
+}
+
+const IDLE: Phase = { name: "idle" };
+
+/**
+ * Returns the next state and the effects of an event, and leaves `machine` unchanged. An answer to
+ * a call that is not pending is ignored.
+ */
+export function transition(machine: SwitchMachine, event: SwitchEvent): SwitchStep {
+  switch (event.type) {
+    case "check":
+      return onCheck(machine, event);
+    case "read-answered":
+    case "read-failed":
+      return onReadResult(machine, event);
+    case "command-sent":
+    case "command-failed":
+      return onCommandResult(machine, event);
+    case "stop":
+      return quietly({ ...machine, phase: { name: "closing", pending: pendingCall(machine) } });
+    case "close":
+      return onClose(machine, event);
+    case "foreign-run-overruled":
+      return quietly({ ...machine, foreignRun: undefined });
+    default:
+      return quietly(afterOfficeEvent(machine, event));
+  }
+}
+
+function onCheck(before: SwitchMachine, check: Check): SwitchStep {
+  const { policy, measured, nowMs } = check;
+  const decided = afterDecision(withAssumptions(before, nowMs), policy, measured, nowMs);
+
+  // A run that this Pi wants too is no longer foreign.
+  const isAdopted = decided.foreignRun && stanceIn(decided)?.wish !== decided.device.safe;
+  const machine = isAdopted ? { ...decided, foreignRun: undefined } : decided;
+
+  switch (machine.phase.name) {
+    case "idle":
+    case "just-read":
+      return pursue(machine, decided.verdict.decision.state, check);
+    case "reading":
+    case "switching":
+    case "closing":
+    case "closed":
+      return quietly(machine);
+  }
+}
+
+/** Fills in what the device has not told us. */
+function withAssumptions(before: SwitchMachine, nowMs: Millis): SwitchMachine {
+  const hasTimerEnded = isBlind(before) && nowMs >= before.timerEndsMs;
+  const machine = hasTimerEnded ? withAssumedState(before, before.device.safe, nowMs) : before;
+
+  // A pause only begins to count when the device is certainly off.
+  const isCertain = isBlind(machine) ? machine.commands.sent === "off" : machine.reads.hasReported;
+  return machine.state === "off" && !isCertain ? { ...machine, sinceMs: nowMs } : machine;
+}
+
+/** Starts the next call to the device, if one is due. Each command comes between two reads. */
+function pursue(before: SwitchMachine, desired: Switched, check: Check): SwitchStep {
+  const { nowMs, policy } = check;
+  const { last } = before.commands;
+
+  const isNeeded = needsCommand(before, desired, check);
+  const isCommandDue = isNeeded && (last?.state !== desired || nowMs >= last.atMs + AGAIN_MS);
+  const machine = isNeeded ? before : withoutCommandFailure(before);
+
+  const mayCommand = machine.phase.name === "just-read" || machine.contact.name === "write-only";
+  if (mayCommand && isCommandDue) {
+    const { machine: switching, forMs } = startCommand(machine, desired, check);
+    return { machine: switching, effects: [{ type: "switch", to: desired, forMs }] };
+  }
+  if (mayCommand) return quietly({ ...machine, phase: IDLE });
+
+  // Only a device that answers is read ahead of time, or a failing one would be read without pause.
+  const isUrgent = isCommandDue && machine.contact.name === "reporting";
+  if (!isUrgent && nowMs < machine.nextReadMs) return quietly(machine);
+
+  const phase: Reading = { name: "reading", askedMs: nowMs, policy };
+  return {
+    machine: { ...machine, phase, nextReadMs: nowMs + AGAIN_MS },
+    effects: [{ type: "read" }],
+  };
+}
+
+function withoutCommandFailure(machine: SwitchMachine): SwitchMachine {
+  if (machine.commands.failure === undefined) return machine;
+  return { ...machine, commands: { ...machine.commands, failure: undefined } };
+}
+
+function onReadResult(machine: SwitchMachine, result: ReadResult): SwitchStep {
+  const call = pendingCall(machine);
+  if (call?.name !== "reading") return quietly(machine);
+
+  if (result.type === "read-failed") {
+    const { fault } = result;
+    const wasSilent = isBlind(machine);
+    return endCall({ ...machine, contact: { name: "unreachable", fault, wasSilent } }, "idle");
+  }
+
+  const { status, nowMs, rivals } = result;
+  if (status === undefined) {
+    return endCall({ ...machine, contact: { name: "silent" } }, "just-read");
+  }
+
+  const { askedMs, policy } = call;
+  return endCall(afterReport(machine, { status, askedMs, nowMs, policy, rivals }), "just-read");
+}
+
+function onCommandResult(machine: SwitchMachine, result: CommandResult): SwitchStep {
+  const call = pendingCall(machine);
+  if (call?.name !== "switching") return quietly(machine);
+
+  if (result.type === "command-failed") {
+    return endCall(afterCommandFailed(machine, call, result.fault), "idle");
+  }
+  return endCall(afterCommandSent(machine, call, result.nowMs), "idle");
+}
+
+function onClose(before: SwitchMachine, { how, nowMs }: Close): SwitchStep {
+  const machine: SwitchMachine = { ...withoutReport(before), phase: { name: "closed" } };
+  const { device, request, state, trip } = machine;
+
+  const parting: SwitchEffect[] = how === "removed" ? [{ type: "release" }] : [];
+  parting.push({ type: "disconnect" });
+
+  // A device whose safe state is "on" must not be switched on against its protection.
+  if (how === "as-it-is" || trip.name === "tripped") return { machine, effects: parting };
+
+  const safe = state === device.safe ? machine : withAssumedState(machine, device.safe, nowMs);
+  return {
+    machine: { ...safe, request: request?.state === device.safe ? request : undefined },
+    effects: [{ type: "switch", to: device.safe, forMs: DEVICE_TIMER_MS }, ...parting],
+  };
+}
+
+function pendingCall({ phase }: SwitchMachine): Reading | Switching | undefined {
+  if (phase.name === "closing") return phase.pending;
+  return phase.name === "reading" || phase.name === "switching" ? phase : undefined;
+}
+
+/** Moves on to the phase `next` and asks for a check, unless the machine is closing. */
+function endCall(machine: SwitchMachine, next: "idle" | "just-read"): SwitchStep {
+  if (machine.phase.name === "closing") {
+    return quietly({ ...machine, phase: { name: "closing", pending: undefined } });
+  }
+  return { machine: { ...machine, phase: { name: next } }, effects: [{ type: "request-check" }] };
+}
+
+function quietly(machine: SwitchMachine): SwitchStep {
+  return { machine, effects: [] };
+}
