@@ -1,9 +1,12 @@
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { Formats, onThisClock } from "#base/language/formats";
-import { isUnit, UNITS } from "#base/readings/kind";
+import { isUnit, UNITS, unitOf } from "#base/readings/kind";
 import type { Switched } from "#base/readings/output";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { explainInEnglish, type Reason } from "#office/control/shared/output-reason";
+import type { NextChangeDocument } from "#office/thermostats/schemas";
+import { explainNextChange } from "#office/thermostats/shared/next-change";
+import { officeClock } from "#office/thermostats/shared/states";
 
 const MINUTE_S = 60;
 const HOUR_S = 3_600;
@@ -73,6 +76,22 @@ export function whyText(
   const hasTemperature = reason !== undefined && "kind" in reason && reason.kind === "temperature";
   if (!hasTemperature || isAsThePiWrites(degrees)) return because;
   return explainInEnglish(reason, state, (degC) => quantity(degC, "degC", degrees));
+}
+
+/** A line such as "Next: Heating stops at 21 °C.", in the office's unit and time zone, or "". */
+export function nextChangeLine(next: NextChangeDocument | undefined, degrees: Degrees): string {
+  if (next === undefined) return "";
+
+  // The Pi's own sentence also covers events that only a newer Pi knows.
+  const hasFigures = next.type === "threshold" || next.time_zone !== undefined;
+  if (!hasFigures || isAsThePiWrites(degrees)) return `Next: ${next.text}\n`;
+
+  const { time_zone: zone = "UTC" } = next;
+  const sentence = explainNextChange(next, "en", {
+    quantity: (kind, value) => quantity(value, unitOf(kind), degrees),
+    clock: (at) => officeClock(zone, Date.parse(at), Date.now(), terminalFormats("LC_TIME")),
+  });
+  return `Next: ${sentence}\n`;
 }
 
 export function bytes(count: number): string {

@@ -151,9 +151,14 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
       else await api.send("PUT", path, { value });
 
       const thermostats = await api.get("/v1/thermostats", list(thermostatSchema));
-      const thermostat = thermostats.find((one) => one.room === key)?.because;
+      const thermostat = thermostats.find((one) => one.room === key);
       const target = value === null ? undefined : await api.get(path, roomTargetSchema);
-      return page({ thermostat, warning: target?.warning }, [roomRow(await oneRoom(key, api))]);
+      const notes = {
+        thermostat: thermostat?.because,
+        next: thermostat?.next?.text,
+        warning: target?.warning,
+      };
+      return page(notes, [roomRow(await oneRoom(key, api))]);
     },
   }),
   switch_output: tool({
@@ -223,7 +228,8 @@ const rounded = (value: number) => Math.round(value * 100) / 100;
 
 function outputRow(document: OutputDocument) {
   const { room, output, name, kind, state, wanted, until, because, problem } = document;
-  return { room, output, name, kind, state, wanted, by_hand_until: until, because, problem };
+  const next = document.next?.text;
+  return { room, output, name, kind, state, wanted, by_hand_until: until, because, next, problem };
 }
 
 /** Joins neighbouring points until they are few enough. */

@@ -9,6 +9,7 @@ export interface Catalogues {
   deeds: typeof import("../../locales/en/deeds.json");
   findings: typeof import("../../locales/en/findings.json");
   kinds: typeof import("../../locales/en/kinds.json");
+  "next-changes": typeof import("../../locales/en/next-changes.json");
   "output-reasons": typeof import("../../locales/en/output-reasons.json");
   "problem-titles": typeof import("../../locales/en/problem-titles.json");
   problems: typeof import("../../locales/en/problems.json");

@@ -6,6 +6,11 @@ import type { OutputDocument, ReceiptDocument } from "#office/control/schemas";
 import { outputPath } from "#office/control/shared/output-path";
 import { explainReason } from "#office/control/shared/output-reason";
 import type { RoomDocument } from "#office/rooms/schemas";
+import {
+  besidesOverride,
+  explainNextChange,
+  type NextChange,
+} from "#office/thermostats/shared/next-change";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
@@ -165,14 +170,14 @@ function CardOutput({ output, all }: { readonly output: OutputDocument; readonly
           type="button"
           class={look}
           aria-pressed={isOn}
-          title={reasonOf(output, locale)}
+          title={explanationOf(output, locale)}
           disabled={isSending}
           onClick={() => void switchTo(isOn ? "off" : "on")}
         >
           {shown}
         </button>
       ) : (
-        <span class={look} title={reasonOf(output, locale)}>
+        <span class={look} title={explanationOf(output, locale)}>
           {shown}
         </span>
       )}
@@ -219,7 +224,7 @@ function RoomOutput({ output, all }: { readonly output: OutputDocument; readonly
         <span class={`output ${kind} ${state ?? "unknown"}`}>
           <Icon name={kind} /> {title} <b>{outputLabel(output, t)}</b>
         </span>
-        <span>{reasonOf(output, locale)}</span>
+        <span>{explanationOf(output, locale)}</span>
       </p>
       {may(useUser(), "switch", room) && (
         <div class="output-actions">
@@ -290,6 +295,22 @@ function Receipts({ output: { room, output, kind } }: { readonly output: OutputD
       {reason ? reasonOf({ reason, wanted: state }, locale) : because}
     </p>
   ));
+}
+
+/** Why an output is on or off, and what will change that. */
+function explanationOf(output: OutputDocument, locale: Locale): string {
+  const reason = reasonOf(output, locale);
+  const next = besidesOverride(output.next);
+  return next === undefined ? reason : `${reason} ${nextChangeText(next, locale)}`;
+}
+
+/** Says what will change the state of an output. Times are those of the office. */
+export function nextChangeText(next: NextChange, { format, settings }: Locale): string {
+  return explainNextChange(next, settings.language, {
+    // A value and its unit stay on one line.
+    quantity: (kind, value) => format.quantity(kind, value).replace(" ", "\u00a0"),
+    clock: (at) => format.officeClock(at),
+  });
 }
 
 /** One sentence: why an output is on or off, and until when if somebody switched it by hand. */

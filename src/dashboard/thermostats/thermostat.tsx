@@ -3,12 +3,13 @@ import type { RenderableProps } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument, ThermostatWish } from "#office/thermostats/schemas";
+import { besidesOverride } from "#office/thermostats/shared/next-change";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
-import { reasonOf } from "../control/outputs.tsx";
+import { nextChangeText, reasonOf } from "../control/outputs.tsx";
 import { HowToGetPermission } from "../forms/allowed.tsx";
 import { CardError, RadioButtons } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -62,6 +63,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
   };
   const degrees = format.temperature;
   const outputs = thermostat.outputs.flatMap((id) => office.outputs.get(id) ?? []);
+  const next = besidesOverride(thermostat.next);
   return (
     <div class="with-thermostat">
       <section class={`panel thermostat ${mode} ${thermostat.action}`} aria-label={t("title")}>
@@ -84,6 +86,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
             degrees,
           })}
         </p>
+        {next && <p class="muted">{nextChangeText(next, locale)}</p>}
         {outputs
           .filter((one) => one.wanted === null || one.mode !== "automatic")
           .map((one) => (
@@ -104,7 +107,7 @@ export function Thermostat({ office, room, thermostat, children }: RenderablePro
               title={t("mode")}
               options={modes.map((value) => [value, t(`modes.${value}`)])}
               selected={mode}
-              onSelect={(next) => void save({ mode: next })}
+              onSelect={(chosen) => void save({ mode: chosen })}
             />
           </>
         ) : (

@@ -90,7 +90,7 @@ function afterRest(
 }
 
 /** The state that a trip or a person demands. */
-function orderIn({ request, tripped }: ControlFacts): Wish | undefined {
+export function orderIn({ request, tripped }: ControlFacts): Wish | undefined {
   if (tripped !== undefined) return { state: "off", reason: { type: "tripped" }, haste: "at-once" };
   if (request === undefined) return undefined;
   const { state, who } = request;

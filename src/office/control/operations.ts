@@ -182,6 +182,8 @@ async function awaited(
   });
   if (!outputs.isAsked(view)) return view;
 
+  // The Pi's last forecast does not know of the request.
+  const { next: _outdated, ...known } = view;
   const reason = { type: "asked", node: view.node } as const;
-  return { ...view, reason, because: explainInEnglish(reason, "on") };
+  return { ...known, reason, because: explainInEnglish(reason, "on") };
 }

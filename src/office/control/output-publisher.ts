@@ -17,11 +17,14 @@ import {
 import { writeReadings } from "../devices/stored-readings.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { jobsOf } from "../rooms/targets/equipment.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import { isEndUnconfirmed } from "../thermostats/output-state.ts";
-import type { Decision } from "./decide.ts";
+import type { NextChange } from "../thermostats/shared/next-change.ts";
 import type { LimitMemory } from "./effect-watch.ts";
+import type { OutputPolicy } from "./inputs.ts";
 import type { OutputControl } from "./machine/control.ts";
-import type { OutputMemory } from "./machine/core.ts";
+import type { OutputMemory, Verdict } from "./machine/core.ts";
+import { forecast } from "./machine/forecast.ts";
 import { OwnValve } from "./own-valve.ts";
 import type { Receipt } from "./receipt.ts";
 import { receiptTable } from "./tables.ts";
@@ -69,8 +72,11 @@ export function memoryIn({ value, heardMs }: OutputRow, clock: Clock): OutputMem
   };
 }
 
-export interface Checked {
-  readonly decision: Decision;
+/** The result of a check of an output. */
+export interface Checked extends Verdict {
+  readonly policy: OutputPolicy;
+  /** The time of the check, on the monotonic clock. */
+  readonly atMs: Millis;
   /** It takes some hashes, so it is made only to be written. */
   readonly receipt: () => Receipt;
   readonly room: string;
@@ -179,6 +185,7 @@ export class OutputPublisher {
       ageMs,
       wallMs: Math.max(0, wallMs - ageMs),
       decision: receipt,
+      next: JSON.stringify(this.nextChange(control, checked, nowMs)),
       sent,
       request: request && {
         state: request.state,
@@ -210,6 +217,19 @@ export class OutputPublisher {
       ? undefined
       : diagnosis(`its state can't be shown: ${result.error.detail}`);
     if (result.ok) this.written = { essence, atMs: nowMs };
+  }
+
+  /** The forecast only travels with a row that is written anyway, so it causes no entries. */
+  private nextChange(control: OutputControl, checked: Checked, nowMs: Millis): NextChange {
+    const { policy, facts, decision, atMs } = checked;
+    return forecast({
+      policy,
+      facts,
+      decision,
+      wallMs: this.context.use(thermostatsFeature).nowMs() - (nowMs - atMs),
+      overrideLeftMs: (control.request?.untilMs ?? atMs) - atMs,
+      isAwaitingDevice: control.isAwaitingDevice,
+    });
   }
 
   /** Numbers a trip or reset of this Pi, and takes over a later one from any other Pi. */

@@ -16,6 +16,9 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName, nodeRoom } from "../nodes/nodes.ts";
 import { offlineProblemId } from "../nodes/problems.ts";
 import type { RoomView } from "../rooms/views.ts";
+import { officeWeek } from "../settings/week.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+import { nextChangeDocument, nextChangeIn } from "../thermostats/next-changes.ts";
 import type { Decision } from "./decide.ts";
 import type { OutputDocument, ReceiptDocument } from "./schemas.ts";
 import { explainInEnglish, type Reason } from "./shared/output-reason.ts";
@@ -41,6 +44,9 @@ const EXPLAIN_ONCE = {
   on: oncePer((reason: Reason) => explainInEnglish(reason, "on")),
   off: oncePer((reason: Reason) => explainInEnglish(reason, "off")),
 };
+
+/** The next change of an output whose Pi is offline, or has yet to answer. */
+const PI_ANSWERS = { type: "pi-answers" } as const;
 
 export function outputDocument(view: OutputView): OutputDocument {
   const {
@@ -89,10 +95,11 @@ export function outputProblems(
 
 /** The outputs of the office, by room and id. Each shows the row of the Pi that serves it. */
 export function outputViews(devices: Devices, check: ReceiptCheck): readonly OutputView[] {
-  const { replica, self, clock } = devices.context;
+  const { replica, self, clock, use } = devices.context;
   const nowMs = clock.monotonicMs();
   const offline = new Set(offlineNodes(replica, self, nowMs));
   const working = devices.workingPis();
+  const moment = { zone: officeWeek(replica).zone, nowMs: use(thermostatsFeature).nowMs() };
   const viewOf = (device: OutputDevice): OutputView => {
     const { id, name, pi, config, room = nodeRoom(replica, pi) } = device;
     const node = servingPi(device, working, replica) ?? pi;
@@ -114,6 +121,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
     const ownFault = isOnline ? deviceFault(id, [node], replica) : undefined;
     const problem = ownFault ?? requestFault ?? limit;
     const isConfirmed = now?.isConfirmed === 1 && ownFault?.type !== "relay-stuck";
+    const next = now === undefined ? PI_ANSWERS : nextChangeIn(now);
     return {
       room,
       output: id,
@@ -133,6 +141,7 @@ export function outputViews(devices: Devices, check: ReceiptCheck): readonly Out
       ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
       because: now && !found ? UNTRUE : EXPLAIN_ONCE[now?.decision.state ?? "off"](reason),
       reason,
+      ...(next && { next: nextChangeDocument(next, moment) }),
       ...(limit && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),
       pi: node,

@@ -92,6 +92,11 @@ export class OwnOutput implements OutputControl {
     return contact.name === "unreachable" && !reads.hasReported;
   }
 
+  get isAwaitingDevice(): boolean {
+    const { name } = this.machine.contact;
+    return name === "unknown" || name === "unreachable";
+  }
+
   get fault(): Fault | undefined {
     return faultOf(this.machine, this.nowMs());
   }

@@ -148,6 +148,10 @@ export class OwnValve implements OutputControl {
     return !this.wasRead && this.failure !== undefined;
   }
 
+  get isAwaitingDevice(): boolean {
+    return this.failure !== undefined;
+  }
+
   get fault(): Fault | undefined {
     const isLate = this.core.checkedMs - (this.lackingMs ?? this.core.checkedMs) > SLEEP_MS_MAX;
     const warning = this.wanted === undefined ? undefined : this.report?.warning;

@@ -4,6 +4,7 @@ import { OUTPUT_KINDS, UNIT_MODES } from "#base/readings/output";
 import { DURATION_PATTERN, parseDuration } from "#base/time/duration";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import { described, kind, list, optionalField, roomOfRequest, time, word } from "#feature/fields";
+import { nextChangeSchema } from "../thermostats/schemas.ts";
 import type { Reason } from "./shared/output-reason.ts";
 
 const STATES: readonly Switched[] = ["on", "off"];
@@ -46,6 +47,7 @@ export const outputSchema = v.object({
     v.description("The same for programs: `type`, and the values that it depends on."),
     v.transform((reason) => reason as unknown as Reason),
   ),
+  next: v.exactOptional(nextChangeSchema),
   is_limited: optionalField(
     v.boolean(),
     "A heater without effect runs only part of the time. Switching it to `auto` ends that.",

@@ -318,7 +318,8 @@ export class ServedOutputs implements Service {
     const isGivenUp = need === undefined && lastModeChoice(replica, own.device).isOff;
     if (policy.isLimited || isGivenUp) own.effect.reset();
     const receipt = () => receiptOf(policy, facts, decision, hash);
-    this.publish(own, { decision, receipt, room, heard, limit: own.limit.memory(control.state) });
+    const limit = own.limit.memory(control.state);
+    this.publish(own, { policy, facts, decision, atMs: this.nowMs(), receipt, room, heard, limit });
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
     const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);
     if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });

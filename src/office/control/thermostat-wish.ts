@@ -23,7 +23,7 @@ const BY_HAND_DEGC_MAX = 28;
  * A device starts after it has published its claim for this long. By then it knows the claims of
  * other Pis, or it has noticed that they are offline, which takes up to 15 s.
  */
-const CHANGEOVER_MS = 30 * SECOND_MS;
+export const CHANGEOVER_MS = 30 * SECOND_MS;
 
 export interface Wish {
   readonly state: Switched;

@@ -2,8 +2,36 @@ import * as v from "valibot";
 import type { WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { writtenHours } from "#config/week-schema";
-import { described, list, optionalField, time, unit, word } from "#feature/fields";
+import { described, kind, list, optionalField, time, unit, word } from "#feature/fields";
+import { AWAITED_EVENTS, type NextChange, TIMED_EVENTS } from "./shared/next-change.ts";
 import { THERMOSTAT_OVERRIDES, THERMOSTAT_STATES } from "./shared/states.ts";
+
+export type NextChangeDocument = NextChange & {
+  readonly time_zone?: string;
+  readonly text: string;
+};
+
+/** The event that will change the state of an output, provided that nothing else happens first. */
+export const nextChangeSchema = v.pipe(
+  v.object({
+    type: described(
+      word(["threshold", ...TIMED_EVENTS, ...AWAITED_EVENTS]),
+      "The event that will switch the device, unless something else happens first. " +
+        "`threshold`: a reading passes `value`. `time`: a wait ends, such as the shortest pause.",
+    ),
+    to: optionalField(word(["on", "off"]), "The state that can follow, if that is known."),
+    job: optionalField(word(["heating", "cooling"]), "Missing if the output does neither."),
+    kind: optionalField(kind, "For a threshold: the kind of reading."),
+    direction: optionalField(word(["above", "below"]), "The side on which the state changes."),
+    value: optionalField(v.number(), "The threshold, in `unit`."),
+    unit: v.exactOptional(unit),
+    at: optionalField(time, "For `time`, `override-ends` and `longest-run-ends`."),
+    latest_at: optionalField(time, "The end of the longest run, if it is less than an hour away."),
+    time_zone: optionalField(v.string(), "The office's time zone, if `text` names a time."),
+    text: described(v.string(), "The same as an English sentence."),
+  }),
+  v.transform((next) => next as NextChangeDocument),
+);
 
 /** The thermostat of a room with heating or cooling. */
 export const thermostatSchema = v.object({
@@ -26,6 +54,8 @@ export const thermostatSchema = v.object({
   action: described(word(["heating", "cooling", "idle", "off"]), "By the state of its outputs."),
   override: optionalField(word(THERMOSTAT_OVERRIDES), "Why its devices don't follow it."),
   because: v.string(),
+  /** Missing if its devices only wait for a new mode or target. */
+  next: v.exactOptional(nextChangeSchema),
   hours: v.pipe(
     v.record(v.string(), v.string()),
     v.description("By day: `08:00-18:00` or `closed`."),

@@ -28,6 +28,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
 import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
+import { nextChangeDocument, nextChangeOfRoom } from "./next-changes.ts";
 import { isDoing, overrideIn, presentRow } from "./output-state.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
 import {
@@ -230,7 +231,20 @@ export class Thermostats {
       nowMs: this.nowMs(),
       degrees,
     });
-    return Object.assign(document, { because });
+    return Object.assign(document, { because }, this.nextField(equipment, temperature));
+  }
+
+  /** The field `next` of a room's document, if its devices are waiting for something. */
+  private nextField(
+    equipment: Equipment,
+    temperature: number | undefined,
+  ): Pick<ThermostatDocument, "next"> {
+    const rows = allOwnDevices(equipment).flatMap((one) => presentRow(this.context, one) ?? []);
+    const next = nextChangeOfRoom(rows, temperature);
+    if (next === undefined) return {};
+
+    const { zone } = officeWeek(this.context.replica);
+    return { next: nextChangeDocument(next, { zone, nowMs: this.nowMs() }) };
   }
 
   /** A room is paused only if none of the devices that it needs now follows the thermostat. */

@@ -11,8 +11,9 @@ import {
 } from "#office/control/schemas";
 import { outputPath } from "#office/control/shared/output-path";
 import { roomSchema } from "#office/rooms/schemas";
+import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
-import { localTime, quantity, whyText } from "../../format.ts";
+import { localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomTitles } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
@@ -126,7 +127,10 @@ async function why(cli: Cli, text: string, output: string | undefined) {
   const degrees = await cli.degrees();
   const titleOf = await roomTitles(cli);
   const parts = outputs.map(
-    (one) => sentence(one, degrees, titleOf(one.room)) + receiptTable(cli, one.receipts, degrees),
+    (one) =>
+      sentence(one, degrees, titleOf(one.room)) +
+      nextChangeLine(besidesOverride(one.next), degrees) +
+      receiptTable(cli, one.receipts, degrees),
   );
   if (followed) parts.unshift(thermostatText(followed, degrees, titleOf(room)));
   const none = `${titleOf(room)} has no outputs. For its values: watercooler rooms ${room}\n`;

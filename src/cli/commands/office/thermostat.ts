@@ -12,7 +12,7 @@ import {
 } from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import type { Cli } from "../../cli.ts";
-import { isAsThePiWrites, quantity, terminalFormats } from "../../format.ts";
+import { isAsThePiWrites, nextChangeLine, quantity, terminalFormats } from "../../format.ts";
 import { roomTitles } from "../../room-names.ts";
 
 type Setter = (text: string, now: ThermostatDocument, degrees: Degrees) => ThermostatWish;
@@ -87,7 +87,8 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const settings =
     `Mode: ${one.mode}. Usual: ${shown(usual)}${cooling}. Saving: ${shown(one.saving)}.\n` +
     `${one.own_hours ? "Its own" : "The office's"} hours (${one.time_zone}): ${days.join("; ")}\n`;
-  cli.report(one, thermostatText(one, degrees, title) + settings);
+  const next = nextChangeLine(one.next, degrees);
+  cli.report(one, thermostatText(one, degrees, title) + next + settings);
 }
 
 /** For example "Thermostat in lab: idle. Saving until Monday 6:30." */

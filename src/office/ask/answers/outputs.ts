@@ -4,6 +4,7 @@ import { SECOND_MS } from "#base/time/time";
 import { type OutputView, withCurrentValue } from "../../control/output-views.ts";
 import { explainReason } from "../../control/shared/output-reason.ts";
 import type { ThermostatDocument } from "../../thermostats/schemas.ts";
+import { besidesOverride } from "../../thermostats/shared/next-change.ts";
 import { isThermostatJob, modeAfter, type ThermostatJob } from "../../thermostats/turn.ts";
 import { isWithin, type Of } from "../intent.ts";
 import type { AskView } from "../view.ts";
@@ -89,7 +90,7 @@ export function missing(
 
 /** "Lab: heating is on. Temperature is 19.4 degrees, and the target is 21 degrees." */
 function stateLine(
-  { room, name, kind, state, wanted, since, reason, until, pi }: OutputView,
+  { room, name, kind, state, wanted, since, reason, until, next, pi }: OutputView,
   phrasing: Phrasing,
 ): AnswerLine {
   const why = explainReason(reason, wanted ?? "off", phrasing.language.name, {
@@ -101,7 +102,7 @@ function stateLine(
     room: phrasing.room(room),
     output: kind === "switch" ? name : phrasing.output(kind),
     when: phrasing.moment(Date.parse(since)),
-    why,
+    why: phrasing.withNextChange(why, besidesOverride(next)),
   });
   return { text, sources: [pi] };
 }

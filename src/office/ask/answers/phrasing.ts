@@ -8,6 +8,7 @@ import { kindName } from "#base/readings/kind-name";
 import type { OutputKind } from "#base/readings/output";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localDate, localTime, timeOnDay, WEEKDAYS } from "#base/time/week";
+import { explainNextChange, type NextChange } from "../../thermostats/shared/next-change.ts";
 import type { Intent, Of, Side, TimeSpan } from "../intent.ts";
 import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AnswerDocument } from "../schemas.ts";
@@ -151,6 +152,17 @@ export class Phrasing {
   /** "15:05" or "3:05 PM" */
   clock(atMs: Millis): string {
     return this.formats.time(localDate(this.zone, atMs));
+  }
+
+  /** Appends the sentence that says what will change the state of an output, if that is known. */
+  withNextChange(reason: string, next: NextChange | undefined): string {
+    if (next === undefined) return reason;
+
+    const sentence = explainNextChange(next, this.language.name, {
+      quantity: (kind, value) => this.quantity(value, unitOf(kind)),
+      clock: (at) => this.moment(Date.parse(at)),
+    });
+    return `${reason} ${sentence}`;
   }
 
   /** "13:05", "yesterday 13:05", "Monday 13:05" */

@@ -122,6 +122,7 @@ function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: K
   const thermostat = view.thermostats.find((one) => one.room === room && kind === "temperature");
   if (thermostat === undefined) return "";
   const format = { nowMs: view.wallMs, degrees: (degC: number) => phrasing.value(kind, degC) };
-  const why = explainThermostat(thermostat, phrasing.formats, format);
+  const reason = explainThermostat(thermostat, phrasing.formats, format);
+  const why = phrasing.withNextChange(reason, thermostat.next);
   return ` ${phrasing.text("thermostat", { why })}`;
 }

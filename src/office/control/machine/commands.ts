@@ -8,7 +8,7 @@ import type { OutputPolicy } from "../inputs.ts";
 import { byHandMs, NEVER, NO_TRIP } from "./core.ts";
 import {
   isBlind,
-  type Switching,
+  type PendingCommand,
   type SwitchMachine,
   stanceIn,
   withAssumedState,
@@ -67,7 +67,7 @@ export function startCommand(
   const runLeftMs = runStartMs(before, nowMs) + policy.longestRunMs - nowMs;
   const forMs = to === "on" ? Math.min(DEVICE_TIMER_MS, runLeftMs) : DEVICE_TIMER_MS;
 
-  const phase: Switching = {
+  const phase: PendingCommand = {
     name: "switching",
     to,
     askedMs: nowMs,
@@ -90,7 +90,7 @@ export function startCommand(
 /** Notes that a command went out without an error. Only a read can confirm its effect. */
 export function afterCommandSent(
   machine: SwitchMachine,
-  { to, askedMs, wasIgnored, timerEndsMs }: Switching,
+  { to, askedMs, wasIgnored, timerEndsMs }: PendingCommand,
   nowMs: Millis,
 ): SwitchMachine {
   const beginsPause = isBlind(machine) && to === "off" && machine.commands.sent !== "off";
@@ -108,7 +108,7 @@ export function afterCommandSent(
 /** Notes that a command failed. It may have arrived nevertheless. */
 export function afterCommandFailed(
   machine: SwitchMachine,
-  { askedMs, isChange }: Switching,
+  { askedMs, isChange }: PendingCommand,
   failure: Fault,
 ): SwitchMachine {
   const failed = { ...machine, commands: { ...machine.commands, failure }, nextReadMs: askedMs };
@@ -123,7 +123,7 @@ function runStartMs(machine: SwitchMachine, nowMs: Millis): Millis {
 
 function withChangeUnderWay(
   before: SwitchMachine,
-  { to, askedMs, timerEndsMs }: Switching,
+  { to, askedMs, timerEndsMs }: PendingCommand,
   rivals: Rivals,
 ): SwitchMachine {
   const switchedApart = rivals.maySwitchSince(askedMs) ? to : undefined;

@@ -30,6 +30,8 @@ export interface OutputControl extends Omit<OutputMemory, "knownMs" | "isEndUnco
   readonly mayRun: boolean;
   /** Whether this process has tried to read the device, and has never had an answer. */
   readonly isUnreached: boolean;
+  /** Whether no command can go out until the device answers a read. */
+  readonly isAwaitingDevice: boolean;
   /** The fault or warning of the device. */
   readonly fault: Fault | undefined;
   /** Takes in news from people and other Pis. It takes effect at the next check. */

@@ -12,22 +12,22 @@ import { type ControlCore, NEVER, NO_TRIP, type OutputMemory } from "./core.ts";
 /** The step of the conversation with the device. Only one call to it is under way at a time. */
 export type Phase =
   | { readonly name: "idle" }
-  | Reading
+  | PendingRead
   /** A read has just been answered. Only now may a device that can be read get a command. */
   | { readonly name: "just-read" }
-  | Switching
+  | PendingCommand
   /** No new call begins, but the answer to the pending one still counts. */
-  | { readonly name: "closing"; readonly pending: Reading | Switching | undefined }
+  | { readonly name: "closing"; readonly pending: PendingRead | PendingCommand | undefined }
   | { readonly name: "closed" };
 
-export interface Reading {
+export interface PendingRead {
   readonly name: "reading";
   readonly askedMs: Millis;
   /** The policy by which the answer will be judged. */
   readonly policy: OutputPolicy;
 }
 
-export interface Switching {
+export interface PendingCommand {
   readonly name: "switching";
   readonly to: Switched;
   readonly askedMs: Millis;
@@ -40,7 +40,7 @@ export interface Switching {
 }
 
 /** How much the device tells us about its state. */
-export type Contact =
+type Contact =
   /** It can never be read, like an infrared sender. */
   | { readonly name: "write-only" }
   /** It has not been read yet, or a failed command has put its last report in doubt. */

@@ -19,9 +19,9 @@ import { afterDecision, afterOfficeEvent, type OfficeEvent } from "./core.ts";
 import { afterReport } from "./reports.ts";
 import {
   isBlind,
+  type PendingCommand,
+  type PendingRead,
   type Phase,
-  type Reading,
-  type Switching,
   type SwitchMachine,
   stanceIn,
   withAssumedState,
@@ -159,7 +159,7 @@ function pursue(before: SwitchMachine, desired: Switched, check: Check): SwitchS
   const isUrgent = isCommandDue && machine.contact.name === "reporting";
   if (!isUrgent && nowMs < machine.nextReadMs) return quietly(machine);
 
-  const phase: Reading = { name: "reading", askedMs: nowMs, policy };
+  const phase: PendingRead = { name: "reading", askedMs: nowMs, policy };
   return {
     machine: { ...machine, phase, nextReadMs: nowMs + AGAIN_MS },
     effects: [{ type: "read" }],
@@ -217,7 +217,7 @@ function onClose(before: SwitchMachine, { how, nowMs }: Close): SwitchStep {
   };
 }
 
-function pendingCall({ phase }: SwitchMachine): Reading | Switching | undefined {
+function pendingCall({ phase }: SwitchMachine): PendingRead | PendingCommand | undefined {
   if (phase.name === "closing") return phase.pending;
   return phase.name === "reading" || phase.name === "switching" ? phase : undefined;
 }

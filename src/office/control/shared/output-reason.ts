@@ -1,8 +1,8 @@
 import type { Catalogues } from "#base/language/catalogues";
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
-import { KINDS, type Kind, UNITS, unitOf } from "#base/readings/kind";
-import { kindName } from "#base/readings/kind-name";
+import { type Kind, unitOf } from "#base/readings/kind";
+import { kindName, quantityInEnglish } from "#base/readings/kind-name";
 import type { Switched } from "#base/readings/output";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ThermostatState } from "../../thermostats/shared/states.ts";
@@ -94,11 +94,8 @@ export function explainInEnglish(
   state: Switched,
   degrees?: (degC: number) => string,
 ): string {
-  const quantity = (kind: Kind, value: number) => {
-    if (degrees && unitOf(kind) === "degC") return degrees(value);
-    const text = String(Number(value.toFixed(KINDS[kind].decimals)));
-    return `${text} ${UNITS[unitOf(kind)].symbol}`.trim();
-  };
+  const quantity = (kind: Kind, value: number) =>
+    degrees && unitOf(kind) === "degC" ? degrees(value) : quantityInEnglish(kind, value);
   return explainReason(reason, state, "en", { quantity, span });
 }
 

@@ -18,6 +18,7 @@ const WORD_BYTES_MAX = 64;
 export const ADDRESS_BYTES_MAX = 260;
 /** A quarter of the largest entry each. */
 const JSON_BYTES_MAX = 3_000;
+const NEXT_BYTES_MAX = 400;
 const HASH_BYTES = 32;
 export const BY_HAND_MS_MAX = 7 * 24 * HOUR_MS;
 
@@ -72,6 +73,8 @@ const outputFields = {
   /** The last decision, with the wanted state, and the last command. */
   decision: nested(6, receiptRecord),
   sent: optional(oneOf(9, STATES)),
+  /** The event that will change that decision, as the JSON of a `NextChange`. */
+  next: optional(text(17, NEXT_BYTES_MAX)),
   /** A person's request, and how long it still lasts. Without `who`: made at the device. */
   request: optional(
     nested(

@@ -78,6 +78,11 @@ function sentenceOf(thermostat: Explained): SentenceName {
   return state === "today" && preset === "saving" ? "today-saving" : state;
 }
 
+/** A time in the office's zone: `18:00` today, and with its day otherwise. Times are Unix ms. */
+export function officeClock(zone: string, atMs: Millis, nowMs: Millis, formats: Formats): string {
+  return endTexts(zone, atMs, nowMs, formats).when;
+}
+
 /** `when` is `18:00` today, `Monday 6:30` within a week, and later `2027-01-04 6:30`. */
 function endTexts(zone: string, atMs: Millis, nowMs: Millis, formats: Formats) {
   const { date, weekday } = localTime(zone, atMs);

@@ -1,0 +1,299 @@
+// Predicts what will change the desired state of an output next. Like `decide.ts`, it depends on
+// nothing but its arguments.
+
+import { type Kind, unitOf } from "#base/readings/kind";
+import type { Switched } from "#base/readings/output";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { instant } from "#feature/fields";
+import { aimOf } from "../../thermostats/aim.ts";
+import type { AwaitedEvent, NextChange, Threshold } from "../../thermostats/shared/next-change.ts";
+import { decide, orderIn } from "../decide.ts";
+import type { Condition, ControlFacts, OutputPolicy } from "../inputs.ts";
+import { boundsOf, isInTime, isWanted, needsTime } from "../rules.ts";
+import { CHANGEOVER_MS, thermostatWish, trustedTemperature } from "../thermostat-wish.ts";
+import type { Verdict } from "./core.ts";
+
+/** The end of the longest run is only worth mentioning when it is this near. */
+const RUN_END_NEAR_MS = HOUR_MS;
+/** Thresholds are searched in steps of 0.01 °C, up to 100 °C from the room's temperature. */
+const STEPS_PER_DEGREE = 100;
+const STEPS_MAX = 100 * STEPS_PER_DEGREE;
+
+/** A decision, and everything else that its forecast depends on. */
+export interface Situation extends Verdict {
+  readonly policy: OutputPolicy;
+  /** When the decision was made, in Unix milliseconds of the office's time. */
+  readonly wallMs: Millis;
+  /** For how much longer the manual override lasted at that time. 0 without one. */
+  readonly overrideLeftMs: Millis;
+  /** The controller sends no command until the device answers a read. */
+  readonly isAwaitingDevice: boolean;
+}
+
+/**
+ * Returns the event that will change the desired state, provided that nothing else happens first.
+ * If something else then delays the change, such as the shortest pause, the next forecast says so.
+ */
+export function forecast(present: Situation): NextChange {
+  const job = present.policy.kind && { job: present.policy.kind };
+  if (present.isAwaitingDevice) return { type: "device-answers", ...job };
+
+  const situation = onceObeyed(present);
+  const { state } = situation.decision;
+  // Without a shortest pause, a new run follows the longest run at once.
+  if (state !== present.decision.state) return { ...afterWait(situation, 0), to: state, ...job };
+
+  return { ...withRunEnd(changeOf(situation), situation), ...job };
+}
+
+/** The situation as soon as the device has reached the desired state. */
+function onceObeyed(situation: Situation): Situation {
+  const { state, standings } = situation.decision;
+  if (state === situation.facts.state) return situation;
+
+  const facts = { ...situation.facts, state, lastedMs: 0, standings };
+  return { ...situation, facts, decision: decide(situation.policy, facts) };
+}
+
+/** The compiler demands a case for every reason. */
+function changeOf(situation: Situation): NextChange {
+  const { policy, facts, decision } = situation;
+  const { reason } = decision;
+  const to = decision.state === "on" ? "off" : "on";
+
+  switch (reason.type) {
+    case "thermostat":
+    case "frost":
+    case "unit":
+    case "too-warm":
+      return temperatureThreshold(situation, to) ?? { type: "thermostat-changed" };
+    case "beyond":
+      return { ...stoppingThreshold(situation, reason.kind, reason.value), to };
+    case "within":
+    case "waiting":
+      return startOfRule(situation, reason.kind, reason.value);
+    case "rule":
+      return endOfRule(situation);
+
+    case "shortest-run":
+      return endOfShortestRun(situation);
+    case "shortest-pause":
+    case "limited":
+      return afterWait(situation, reason.spanMs - facts.lastedMs);
+    case "changeover":
+      return afterWait(situation, CHANGEOVER_MS - (decision.standings[0]?.lastedMs ?? 0));
+    case "by-hand":
+    case "at-device":
+      return endOfOverride(situation);
+
+    case "window":
+      return { type: "window-closed", to };
+    case "thermostat-off":
+      return { type: "thermostat-turned-on", to };
+    case "left-alone":
+      return { type: "thermostat-turned-on" };
+    case "valve":
+    case "other-mode":
+      return { type: "thermostat-changed" };
+    case "needed":
+      return { type: "no-room-needs-it", to };
+    case "not-needed":
+      return { type: "room-needs-it", to };
+    case "opposite":
+      return { type: policy.kind === "heating" ? "cooling-stopped" : "heating-stopped", to };
+    case "opposite-unknown":
+      return { type: "opposite-reachable", to };
+    case "hours":
+      return { type: "hours-begin", to };
+    case "occupied":
+      return { type: "room-empty", to };
+    case "empty":
+      return { type: "room-occupied", to };
+    case "tripped":
+      return { type: "trip-reset", to };
+    case "longest-run":
+      // A device that is off has this reason only if its longest run is zero.
+      return { type: "longest-run-raised", to };
+
+    case "no-reading":
+    case "stale":
+      return { type: "fresh-reading" };
+    case "simulated":
+      return { type: "real-reading" };
+    case "no-occupancy":
+      return { type: "occupancy-known" };
+    case "no-clock":
+      return { type: "clock-set" };
+    case "no-target":
+      return { type: "target-set" };
+    case "no-rule":
+      return { type: "manual-or-rule" };
+    case "offline":
+    case "asked":
+      return { type: "pi-answers" };
+  }
+}
+
+/** Mentions the end of the longest run if it is near, and may come before the predicted event. */
+function withRunEnd(next: NextChange, situation: Situation): NextChange {
+  const { policy, facts, overrideLeftMs } = situation;
+  const runLeftMs = policy.longestRunMs - facts.lastedMs;
+  if (facts.state === "off" || policy.isValve || next.type === "time") return next;
+
+  const at = timeAfter(situation, runLeftMs);
+  if (next.type === "override-ends") {
+    // By default, a manual override ends together with a short longest run.
+    const isCutShort = runLeftMs < overrideLeftMs - MINUTE_MS;
+    return isCutShort ? { type: "longest-run-ends", at, to: "off" } : next;
+  }
+
+  return runLeftMs <= RUN_END_NEAR_MS ? { ...next, latest_at: at } : next;
+}
+
+/** The change at the end of a wait. A start also has to wait for the end of the shortest pause. */
+function afterWait(situation: Situation, waitMs: Millis): NextChange {
+  const { policy, facts } = situation;
+  if (facts.state === "on") return { type: "time", at: timeAfter(situation, waitMs), to: "off" };
+
+  const isRadiatorValve = policy.isValve && policy.unit === undefined;
+  const pauseLeftMs = isRadiatorValve ? 0 : policy.shortestPauseMs - facts.lastedMs;
+  return { type: "time", at: timeAfter(situation, Math.max(waitMs, pauseLeftMs)), to: "on" };
+}
+
+/** The run ends then, unless a rule that is now waiting has begun to apply by that time. */
+function endOfShortestRun(situation: Situation): NextChange {
+  const { policy, decision } = situation;
+  const lastedMs = Math.min(policy.shortestRunMs, policy.longestRunMs);
+  const waitMs = lastedMs - situation.facts.lastedMs;
+
+  const standings = decision.standings.map(
+    (one) => one && { ...one, lastedMs: one.lastedMs + waitMs },
+  );
+  const facts = { ...situation.facts, lastedMs, standings };
+  const later = decide(policy, facts);
+  if (later.state === "off") return afterWait(situation, waitMs);
+
+  return changeOf({ ...situation, facts, decision: later });
+}
+
+/** The time is rounded to the minute, like the field `until` of an output. */
+function endOfOverride({ wallMs, overrideLeftMs }: Situation): NextChange {
+  const minutes = Math.round((wallMs + overrideLeftMs) / MINUTE_MS);
+  return { type: "override-ends", at: instant(minutes * MINUTE_MS) };
+}
+
+function timeAfter({ wallMs }: Situation, spanMs: Millis): string {
+  return instant(Math.ceil((wallMs + spanMs) / SECOND_MS) * SECOND_MS);
+}
+
+/**
+ * Finds the temperature at which the thermostat changes its mind, by bisection. Asking the
+ * thermostat itself covers frost protection and the head start, which also depend on the
+ * temperature. Undefined if the room has no trusted temperature, or if none would change anything.
+ */
+function temperatureThreshold(situation: Situation, to: Switched): NextChange | undefined {
+  const { policy } = situation;
+  const temperature = trustedTemperature(situation.facts);
+  if (temperature === undefined) return undefined;
+
+  const facts = withLastingHeadStart(situation, temperature);
+  const isRising = (policy.kind === "heating") === (to === "off");
+  const sign = isRising ? 1 : -1;
+  const changesBeyond = (step: number) => {
+    // Half a step further, so that rounding errors can't decide the comparison.
+    const value = (step + sign / 2) / STEPS_PER_DEGREE;
+    const readings = facts.readings.map((reading) => ({ ...reading, value }));
+    return thermostatWish(policy, { ...facts, readings }, orderIn(facts)).state === to;
+  };
+
+  let near = Math.round(temperature * STEPS_PER_DEGREE) - sign;
+  let far = near + sign * STEPS_MAX;
+  if (!changesBeyond(far)) return undefined;
+
+  while (Math.abs(far - near) > 1) {
+    const middle = Math.round((near + far) / 2);
+    if (changesBeyond(middle)) far = middle;
+    else near = middle;
+  }
+
+  return { ...threshold("temperature", isRising ? "above" : "below", far / STEPS_PER_DEGREE), to };
+}
+
+/** A head start that begins with this decision lasts until working hours, whatever follows. */
+function withLastingHeadStart({ policy, facts }: Situation, temperature: number): ControlFacts {
+  if (policy.thermostat === undefined || facts.thermostat === undefined) return facts;
+
+  const { state } = aimOf(policy.thermostat, facts.thermostat, { temperature, isHeating: false });
+  if (state !== "early") return facts;
+  return { ...facts, thermostat: { ...facts.thermostat, isEarly: true } };
+}
+
+/** The event that makes a rule apply, while a reading is within its limits or just left them. */
+function startOfRule(situation: Situation, kind: Kind, value: number): NextChange {
+  const { policy, facts, decision } = situation;
+  const delays = policy.rules.flatMap((rule, at) => {
+    const standing = decision.standings[at];
+    const isDelayed = standing?.state === "waiting" && isAllowedNow(rule, facts);
+    return isDelayed ? rule.forMs - standing.lastedMs : [];
+  });
+  if (delays.length > 0) return afterWait(situation, Math.min(...delays));
+
+  const rules = policy.rules.filter((rule) => rule.kind === kind);
+  const limits = rules
+    .filter((rule) => isAllowedNow(rule, facts))
+    .map((rule) => boundsOf(rule, facts));
+  const above = Math.min(...limits.map((one) => one.above));
+  const below = Math.max(...limits.map((one) => one.below));
+
+  if (above - value < value - below) return { ...threshold(kind, "above", above), to: "on" };
+  if (Number.isFinite(below)) return { ...threshold(kind, "below", below), to: "on" };
+
+  // No value would make a rule apply now.
+  const [obstacle] = rules.flatMap((rule) => obstacleTo(rule, facts) ?? []);
+  return { type: obstacle ?? "manual-or-rule" };
+}
+
+/** The value that ends the last of the rules that now apply for a kind of reading. */
+function stoppingThreshold(situation: Situation, kind: Kind, value: number): Threshold {
+  const { policy, facts, decision } = situation;
+  const limits = policy.rules
+    .filter((rule, at) => rule.kind === kind && decision.standings[at]?.state === "active")
+    .filter((rule) => isAllowedNow(rule, facts))
+    .map((rule) => ({ ...boundsOf(rule, facts), hysteresis: rule.hysteresis }));
+  const above = Math.min(...limits.map((one) => one.above - one.hysteresis));
+  const below = Math.max(...limits.map((one) => one.below + one.hysteresis));
+
+  return value > above ? threshold(kind, "below", above) : threshold(kind, "above", below);
+}
+
+function threshold(kind: Kind, direction: Threshold["direction"], exact: number): Threshold {
+  const value = Number(exact.toFixed(2));
+  return { type: "threshold", kind, direction, value, unit: unitOf(kind) };
+}
+
+/** The event that ends a rule without limits, such as a light that is on while somebody is in. */
+function endOfRule({ policy, facts }: Situation): NextChange {
+  const rule = policy.rules.find((one) => one.kind === undefined && isAllowedNow(one, facts));
+  if (rule?.while === "occupied") return { type: "room-empty", to: "off" };
+  if (rule?.while === "empty") return { type: "room-occupied", to: "off" };
+  if (rule !== undefined && needsTime(rule)) return { type: "hours-end", to: "off" };
+  return { type: "manual-or-rule" };
+}
+
+/** Whether the hours and the occupancy of the room allow a rule to apply. */
+function isAllowedNow(rule: Condition, facts: ControlFacts): boolean {
+  return obstacleTo(rule, facts) === undefined;
+}
+
+/** The event that has to happen before a rule can apply, or undefined if it is allowed now. */
+function obstacleTo(rule: Condition, facts: ControlFacts): AwaitedEvent | undefined {
+  if (needsTime(rule)) {
+    if (facts.time === undefined) return "clock-set";
+    if (!isInTime(rule, facts.time)) return "hours-begin";
+  }
+
+  const isWelcome = isWanted(rule, facts);
+  if (isWelcome === undefined) return "occupancy-known";
+  if (isWelcome) return undefined;
+  return rule.while === "occupied" ? "room-occupied" : "room-empty";
+}

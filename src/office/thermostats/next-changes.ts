@@ -1,0 +1,96 @@
+// Reads the next change of an output from its row. The Pi that serves the output has decided it
+// (`control/machine/forecast.ts`), so every Pi and every view shows the same.
+
+import * as v from "valibot";
+import { Formats } from "#base/language/formats";
+import { oncePer } from "#base/once-per";
+import { KIND_NAMES, UNITS, type Unit } from "#base/readings/kind";
+import { quantityInEnglish } from "#base/readings/kind-name";
+import { parseJson } from "#base/text/json";
+import type { Millis } from "#base/time/time";
+import { finite } from "#feature/fields";
+import type { OutputRecord } from "../devices/outputs/tables.ts";
+import { isRunning } from "./output-state.ts";
+import type { NextChangeDocument } from "./schemas.ts";
+import {
+  AWAITED_EVENTS,
+  explainNextChange,
+  type NextChange,
+  TIMED_EVENTS,
+} from "./shared/next-change.ts";
+import { officeClock } from "./shared/states.ts";
+
+const ENGLISH = new Formats("en");
+
+const time = v.pipe(v.string(), v.isoTimestamp());
+const commonFields = {
+  to: v.exactOptional(v.picklist(["on", "off"])),
+  job: v.exactOptional(v.picklist(["heating", "cooling"])),
+  latest_at: v.exactOptional(time),
+};
+const storedSchema: v.GenericSchema<NextChange> = v.variant("type", [
+  v.object({
+    type: v.literal("threshold"),
+    kind: v.picklist(KIND_NAMES),
+    direction: v.picklist(["above", "below"]),
+    value: finite,
+    unit: v.picklist(Object.keys(UNITS) as Unit[]),
+    ...commonFields,
+  }),
+  v.object({ type: v.picklist(TIMED_EVENTS), at: time, ...commonFields }),
+  v.object({ type: v.picklist(AWAITED_EVENTS), ...commonFields }),
+]);
+
+/** The next change in a row. Undefined if it is invalid, or of a type from a newer version. */
+export const nextChangeIn = oncePer((row: OutputRecord): NextChange | undefined => {
+  const parsed = v.safeParse(storedSchema, parseJson(row.next ?? "null"));
+  return parsed.success ? parsed.output : undefined;
+});
+
+/** The office's time zone, and its present time in Unix milliseconds. */
+export interface OfficeMoment {
+  readonly zone: string;
+  readonly nowMs: Millis;
+}
+
+/** Adds the English sentence of the API, and the time zone if the sentence names a time. */
+export function nextChangeDocument(
+  next: NextChange,
+  { zone, nowMs }: OfficeMoment,
+): NextChangeDocument {
+  const hasTime = "at" in next || next.latest_at !== undefined;
+  if (!hasTime) return timelessDocument(next);
+
+  const clock = (at: string) => officeClock(zone, Date.parse(at), nowMs, ENGLISH);
+  const text = explainNextChange(next, "en", { quantity: quantityInEnglish, clock });
+  return { ...next, time_zone: zone, text };
+}
+
+/** All outputs are listed at each change of one, but most of them keep their sentence. */
+const timelessDocument = oncePer((next: NextChange): NextChangeDocument => {
+  const text = explainNextChange(next, "en", { quantity: quantityInEnglish, clock: String });
+  return { ...next, text };
+});
+
+/**
+ * The change that matters most for a thermostat, from the rows of its devices. `temperature` is
+ * that of the room in °C. Undefined if the devices only wait for the thermostat itself.
+ */
+export function nextChangeOfRoom(
+  rows: readonly OutputRecord[],
+  temperature: number | undefined,
+): NextChange | undefined {
+  const candidates = rows.flatMap((row) => {
+    const next = nextChangeIn(row);
+    if (next === undefined || next.type === "thermostat-changed") return [];
+    const distance = next.type === "threshold" ? Math.abs(next.value - (temperature ?? 0)) : 0;
+    return { next, isRunning: isRunning(row), distance };
+  });
+
+  // A running device comes first, then one that is held back, then the nearest threshold.
+  candidates.sort(
+    (left, right) =>
+      Number(right.isRunning) - Number(left.isRunning) || left.distance - right.distance,
+  );
+  return candidates[0]?.next;
+}

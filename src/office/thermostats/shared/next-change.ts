@@ -1,0 +1,116 @@
+// The event that will change the state of an output next, and the sentence that says so.
+
+import type { LanguageCode } from "#base/language/languages";
+import { textsIn } from "#base/language/translate";
+import type { Kind, Unit } from "#base/readings/kind";
+import { kindName } from "#base/readings/kind-name";
+import type { Switched } from "#base/readings/output";
+
+/** The events that an output can wait for, and whose time nobody knows. */
+export const AWAITED_EVENTS = [
+  "window-closed",
+  "thermostat-turned-on",
+  "thermostat-changed",
+  "room-needs-it",
+  "no-room-needs-it",
+  "heating-stopped",
+  "cooling-stopped",
+  "opposite-reachable",
+  "hours-begin",
+  "hours-end",
+  "room-occupied",
+  "room-empty",
+  "occupancy-known",
+  "fresh-reading",
+  "real-reading",
+  "clock-set",
+  "target-set",
+  "manual-or-rule",
+  "longest-run-raised",
+  "trip-reset",
+  "device-answers",
+  "pi-answers",
+] as const;
+export type AwaitedEvent = (typeof AWAITED_EVENTS)[number];
+
+/** The changes whose time is known. "time" is the end of a wait, such as the shortest pause. */
+export const TIMED_EVENTS = ["time", "override-ends", "longest-run-ends"] as const;
+
+/** A reading passes a threshold. `value` is in `unit`. */
+export interface Threshold {
+  readonly type: "threshold";
+  readonly kind: Kind;
+  readonly direction: "above" | "below";
+  readonly value: number;
+  readonly unit: Unit;
+}
+
+/** The next change of an output, provided that nothing else happens first. Times are RFC 3339. */
+export type NextChange = (
+  | Threshold
+  | { readonly type: (typeof TIMED_EVENTS)[number]; readonly at: string }
+  | { readonly type: AwaitedEvent }
+) & {
+  /** The state that follows. Missing if it depends on more than this event. */
+  readonly to?: Switched;
+  /** Missing for an output that neither heats nor cools. */
+  readonly job?: "heating" | "cooling";
+  /** The end of the longest run, if that is less than an hour away. */
+  readonly latest_at?: string;
+};
+
+/** How to write the figures of a sentence, for example in °F and in the office's time zone. */
+export interface NextChangeFormat {
+  quantity(kind: Kind, value: number): string;
+  clock(at: string): string;
+}
+
+/** Says what will change the state of an output, for example "Cooling starts above 24.8 °C." */
+export function explainNextChange(
+  next: NextChange,
+  language: LanguageCode,
+  format: NextChangeFormat,
+): string {
+  const sentence = mainSentence(next, language, format);
+  if (next.latest_at === undefined) return sentence;
+
+  const t = textsIn(language, "next-changes");
+  return `${sentence} ${t("longest-run-ends", { time: format.clock(next.latest_at) })}`;
+}
+
+/**
+ * The next change of an output, unless it is the end of a manual override. Every view of an output
+ * already shows that end beside the reason.
+ */
+export function besidesOverride<Next extends NextChange>(next: Next | undefined): Next | undefined {
+  return next?.type === "override-ends" ? undefined : next;
+}
+
+function mainSentence(next: NextChange, language: LanguageCode, format: NextChangeFormat): string {
+  const t = textsIn(language, "next-changes");
+  const subject = t(`subjects.${next.job ?? "device"}`);
+  const to = next.to ?? "unknown";
+
+  if ("at" in next) {
+    const time = format.clock(next.at);
+    if (next.type !== "time") return t(next.type, { time });
+    return t(to === "on" ? "starts-at-time" : "stops-at-time", { subject, time });
+  }
+
+  if (next.type !== "threshold") {
+    return t(`when.${to}`, { subject, event: t(`events.${next.type}`) });
+  }
+
+  const { kind, direction } = next;
+  if (kind === "motion" || kind === "contact") {
+    return t(`when.${to}`, { subject, event: t(`readings.${kind}-${direction}`) });
+  }
+
+  const value = format.quantity(kind, next.value);
+  if (next.job !== undefined) {
+    return t(to === "on" ? `starts-${direction}` : "stops-at-value", { subject, value });
+  }
+
+  const event = t(`readings.${direction}`, { kind: kindName(kind, language), value });
+  return t(`when.${to}`, { subject, event });
+}

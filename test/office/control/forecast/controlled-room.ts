@@ -1,0 +1,113 @@
+// One real controller with a fake device in a room whose temperature the test sets, on virtual time.
+
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { ValveDriver, ValveStatus } from "#firmware-bridge/outputs/driver";
+import { NO_RIVALS } from "#office/control/divided/missing-pis";
+import type { OutputPolicy } from "#office/control/inputs";
+import type { OutputControl } from "#office/control/machine/control";
+import type { Verdict } from "#office/control/machine/core";
+import { forecast } from "#office/control/machine/forecast";
+import { OwnOutput } from "#office/control/own-output";
+import { OwnValve } from "#office/control/own-valve";
+import type { NextChange } from "#office/thermostats/shared/next-change";
+import { ManualClock, ManualTimers } from "#test/support/manual-time";
+import { StandInOutput } from "#test/support/stand-ins/output";
+import { roomAt, WORKING } from "../control-cases.ts";
+
+/** The product checks each output this often. */
+export const CHECK_MS = 5 * SECOND_MS;
+
+export class ControlledRoom {
+  readonly clock = new ManualClock();
+  /** The switch itself, or the compressor of the air conditioner. */
+  readonly device: StandInOutput;
+  readonly control: OutputControl;
+  isWindowOpen = false;
+  private verdict!: Verdict;
+
+  /** `platform` is that of the switch. It has no meaning if the policy is an air conditioner's. */
+  constructor(
+    private readonly policy: OutputPolicy,
+    platform: string,
+    public degC: number,
+  ) {
+    const { clock } = this;
+    const timers = new ManualTimers(clock);
+    const ports = { clock, timers, rivals: () => NO_RIVALS, onAnswer: () => this.decide() };
+
+    this.device = new StandInOutput(() => clock.monotonicMs(), platform);
+    this.control = policy.unit
+      ? new OwnValve(airConditioner(this.device), ports)
+      : new OwnOutput(this.device, ports, { safe: "off", isJustAdded: false });
+  }
+
+  get desired() {
+    return this.verdict.decision.state;
+  }
+
+  get next(): NextChange {
+    const nowMs = this.clock.monotonicMs();
+    return forecast({
+      ...this.verdict,
+      policy: this.policy,
+      wallMs: this.clock.wallMs(),
+      overrideLeftMs: (this.control.request?.untilMs ?? nowMs) - nowMs,
+      isAwaitingDevice: this.control.isAwaitingDevice,
+    });
+  }
+
+  /** Checks the output, and waits until the device has answered all calls. No time passes. */
+  async check(): Promise<void> {
+    this.decide();
+    await new Promise(setImmediate);
+  }
+
+  /** Lets time pass, with the checks that the product would make. */
+  async run(spanMs: Millis): Promise<void> {
+    const endMs = this.clock.monotonicMs() + spanMs;
+    await this.check();
+
+    while (this.clock.monotonicMs() < endMs) {
+      const leftMs = endMs - this.clock.monotonicMs();
+      this.clock.advance(Math.min(CHECK_MS, this.control.dueMs(this.policy), leftMs));
+      await this.check();
+    }
+  }
+
+  private decide(): void {
+    const thermostat = { ...WORKING, isWindowOpen: this.isWindowOpen };
+    this.verdict = this.control.check(this.policy, { ...roomAt(this.degC), thermostat });
+  }
+}
+
+/** An air conditioner that obeys at once. */
+function airConditioner(compressor: StandInOutput): ValveDriver {
+  let setpoint = 24;
+  const status = (): ValveStatus => {
+    const isOn = compressor.state === "on";
+    return {
+      mode: isOn ? "regulating" : "off",
+      setpoint,
+      isByProgram: true,
+      temperature: undefined,
+      isHeating: false,
+      unit: {
+        modeName: isOn ? "cool" : "off",
+        job: isOn ? "cooling" : undefined,
+        jobs: ["cooling"],
+        isCooling: isOn,
+      },
+      nearest: Math.round,
+    };
+  };
+
+  return {
+    read: async () => status(),
+    set: async (degC) => {
+      setpoint = degC;
+      compressor.set("on");
+    },
+    turnOff: async () => compressor.set("off"),
+    close: async () => {},
+  };
+}

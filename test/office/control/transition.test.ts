@@ -1,0 +1,85 @@
+// Checks the phases of the state machine of a switch, without a device or a clock. The tests of
+// whole offices check its decisions.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { fault } from "#base/problems/fault";
+import type { Switched } from "#base/readings/output";
+import { NO_RIVALS } from "#office/control/divided/missing-pis";
+import { initialMachine } from "#office/control/machine/states";
+import { type SwitchEvent, transition } from "#office/control/machine/transition";
+import { HEATER, roomAt } from "./control-cases.ts";
+
+const PLUG = {
+  safe: "off",
+  isReadable: true,
+  hasTimer: true,
+  isJustAdded: true,
+  openedMs: 0,
+} as const;
+const NOW = { nowMs: 0, rivals: NO_RIVALS };
+const COLD: SwitchEvent = {
+  type: "check",
+  ...NOW,
+  policy: HEATER,
+  measured: roomAt(18),
+  hasOtherState: false,
+};
+
+function report(state: Switched): SwitchEvent {
+  return { type: "read-answered", status: { state }, ...NOW };
+}
+
+/** Returns the phase, the contact and the effects after each event. */
+function play(events: readonly SwitchEvent[]): readonly string[] {
+  let machine = initialMachine(PLUG);
+
+  return events.map((event) => {
+    const before = structuredClone(machine);
+    const step = transition(machine, event);
+    assert.deepEqual(machine, before, "a transition must not change its argument");
+
+    machine = step.machine;
+    const effects = step.effects.map((one) => ("to" in one ? `switch-${one.to}` : one.type));
+    return [machine.phase.name, machine.contact.name, ...effects].join(" ");
+  });
+}
+
+test("a command comes between two reads, and only one call is under way at a time", () => {
+  const sent = { type: "command-sent", nowMs: 0 } as const;
+
+  assert.deepEqual(play([COLD, COLD, report("off"), COLD, COLD, sent, COLD, report("on"), COLD]), [
+    "reading unknown read",
+    "reading unknown",
+    "just-read reporting request-check",
+    "switching reporting switch-on",
+    "switching reporting",
+    "idle reporting request-check",
+    "reading reporting read",
+    "just-read reporting request-check",
+    "idle reporting",
+  ]);
+});
+
+test("an unreachable device gets no command, and is not read again at once", () => {
+  const failed = { type: "read-failed", fault: fault("device-hanging") } as const;
+
+  assert.deepEqual(play([COLD, failed, COLD]), [
+    "reading unknown read",
+    "idle unreachable request-check",
+    "idle unreachable",
+  ]);
+});
+
+test("a device that is being closed gets no new call before its safe state", () => {
+  const close = { type: "close", how: "removed", nowMs: 0 } as const;
+
+  assert.deepEqual(play([COLD, { type: "stop" }, report("off"), COLD, close, COLD]), [
+    "reading unknown read",
+    "closing unknown",
+    "closing reporting",
+    "closing reporting",
+    "closed unknown switch-off release disconnect",
+    "closed unknown",
+  ]);
+});
