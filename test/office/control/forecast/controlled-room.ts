@@ -1,4 +1,4 @@
-// One real controller with a fake device in a room whose temperature the test sets, on virtual time.
+// A real controller with a fake device, on virtual time. The test sets the temperature of the room.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { ValveDriver, ValveStatus } from "#firmware-bridge/outputs/driver";

@@ -1,4 +1,4 @@
-// Checks that the changes which a controller predicts do happen, and that they don't happen earlier.
+// Checks that the changes which a controller predicts do happen, and not earlier than predicted.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -116,7 +116,7 @@ test("a device switches at the predicted temperature or time, and not before", a
   assert.deepEqual([...seen].sort(), all);
 });
 
-/** Waits until the controller knows that the device has obeyed. An air conditioner can need 30 s. */
+/** Waits until the controller knows that the device has obeyed. That can take up to 30 s. */
 async function obeyed(room: ControlledRoom): Promise<void> {
   for (let checks = 0; room.control.state !== room.desired; checks++) {
     assert.ok(checks < 7, `the device is not ${room.desired}`);

@@ -171,7 +171,7 @@ test("at night, a heater names the temperature at which its head start would beg
   assert.equal(next.type === "threshold" && next.value, 18);
 });
 
-test("a fan does not promise to stop if its rule will apply again before the shortest run ends", () => {
+test("a fan promises no stop if its rule applies again before its shortest run ends", () => {
   const rule = { kind: "temperature", above: 24, forMs: 20_000, hysteresis: 1 } as const;
   const policy = { ...HEATER, kind: undefined, thermostat: undefined, rules: [rule] };
   const facts = { ...roomAt(25), state: "on", lastedMs: 10_000, standings: [] } as const;
