@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { silentLog } from "#base/log";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
-import { decodeJournal, encodeJournal } from "#office/history/readings";
+import { decodeJournal, JournalBlock } from "#office/history/readings";
 import type { SegmentDocument } from "#office/history/schemas";
 import { toSteps } from "#office/history/storage/bucket";
 import { SqliteHistory } from "#office/history/storage/file-sqlite";
@@ -48,7 +48,11 @@ export async function measure(options: Options): Promise<void> {
   await beginStep("restart", options);
   const shiftMs = hourMs + HOUR_MS - BEFORE_END_MS - Date.now();
   const clock = `const { now } = Date; Date.now = () => now() + ${shiftMs};`;
-  const shares = pis.map((pi) => new CoreShare(`${process.pid}-${pi.plan.name}`, options.share));
+  // Busy Pis in control groups would leave the sensors and the broker no processor time.
+  const limited = options.share === 100 ? [] : pis;
+  const shares = limited.map(
+    (pi) => new CoreShare(`${process.pid}-${pi.plan.name}`, options.share),
+  );
   try {
     for (const [at, pi] of pis.entries()) {
       pi.flags = ["--import", `data:text/javascript,${clock}`];
@@ -95,7 +99,7 @@ async function watchValues(pis: readonly Pi[], shiftMs: number): Promise<void> {
 /** The highest number of series of which a Pi has no value from the last three periods. */
 async function missingValues(pis: readonly Pi[], shiftMs: number): Promise<number> {
   const sinceMs = Date.now() + shiftMs - 3 * PERIOD_MS;
-  const readings = await Promise.all(pis.map(readingsOf));
+  const readings = await Promise.all(pis.map((pi) => readingsOf(pi).catch(() => [])));
   const fresh = readings.map((all) => all.filter((one) => isFresh(one, sinceMs)).length);
   return SERIES - Math.min(...fresh);
 }
@@ -175,20 +179,23 @@ function reportedSeries(pi: Pi): ReadonlySet<string> {
  */
 function fillHour(pi: Pi, id: string | undefined, keys: ReadonlySet<string>, hourMs: number): void {
   const file = historyOf(pi);
-  const all = file.series().filter(({ name }) => keys.has(keyOf(name)));
+  const all = file.series().flatMap(({ number, name }) => {
+    const { kind, start, step } = KINDS.find((one) => one.kind === name.kind) ?? KINDS[0];
+    const levels = [toSteps(kind, start), toSteps(kind, start + step)] as const;
+    return keys.has(keyOf(name)) ? { number, levels, isOwn: name.origin === id } : [];
+  });
+
   const lastMinuteMs = hourMs + HOUR_MS - 2 * MINUTE_MS;
   for (let minuteMs = hourMs; minuteMs <= lastMinuteMs; minuteMs += MINUTE_MS) {
-    const known = all.filter(({ name }) => minuteMs < lastMinuteMs || name.origin === id);
-    const rounds = Array.from({ length: MINUTE_MS / PERIOD_MS }, (_, round) => round);
-    const readings = rounds.flatMap((round) =>
-      known.flatMap(({ number: series, name }) =>
-        KINDS.filter(({ kind }) => kind === name.kind).map(({ kind, start, step }) => {
-          const steps = toSteps(kind, start + step * (round % 2));
-          return { series, atMs: minuteMs + round * PERIOD_MS, steps, holdMs: MINUTE_MS };
-        }),
-      ),
-    );
-    if (!file.commit({ append: encodeJournal(readings) }).ok) throw new Error("The disk is full.");
+    const known = all.filter(({ isOwn }) => minuteMs < lastMinuteMs || isOwn);
+    const block = new JournalBlock();
+    for (let round = 0; round < MINUTE_MS / PERIOD_MS; round++) {
+      const atMs = minuteMs + round * PERIOD_MS;
+      for (const { number, levels } of known) {
+        block.add(number, { atMs, steps: levels[round % 2] ?? 0, holdMs: MINUTE_MS });
+      }
+    }
+    if (!file.commit({ append: block.finish() }).ok) throw new Error("The disk is full.");
   }
   file.close();
 }
