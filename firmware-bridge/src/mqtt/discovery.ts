@@ -35,6 +35,8 @@ const SIZE_MAX = 16_000;
 const DEVICE_CHANNELS_MAX = 200;
 /** With more retained messages between two checks, the broker is still sending its list. */
 const LISTING_MESSAGES_MIN = 20;
+/** A busy Pi can pause this long in the middle of that list. */
+const LISTING_PAUSE_MS = 10 * SECOND_MS;
 const CHECK_MS = { connected: SECOND_MS, failed: 5 * SECOND_MS };
 
 const running = new WeakMap<object, MqttDiscovery>();
@@ -57,6 +59,7 @@ export class MqttDiscovery {
   private readonly broker: DeviceBroker;
   /** The retained messages since the last check. */
   private retainedCount = 0;
+  private listingUntilMs = -Infinity;
   private cancelCheck: () => void;
 
   static follow(deps: DiscoveryDeps, follower: DiscoveryFollower): MqttDiscovery {
@@ -114,9 +117,11 @@ export class MqttDiscovery {
     this.cancelCheck = this.deps.timers.set(afterMs, () => void this.check());
 
     // A slow Pi takes long to read a large office. Its devices are not missing meanwhile.
-    const isListing = this.failure === undefined && this.retainedCount > LISTING_MESSAGES_MIN;
+    const nowMs = this.deps.clock.monotonicMs();
+    if (this.retainedCount > LISTING_MESSAGES_MIN) this.listingUntilMs = nowMs + LISTING_PAUSE_MS;
     this.retainedCount = 0;
-    if (isListing) return;
+    if (this.failure === undefined && nowMs < this.listingUntilMs) return;
+
     for (const follower of this.followers) follower.check?.();
   }
 

@@ -87,6 +87,8 @@ interface Decided<K, V> {
   readonly winner: RegisterWrite<K, V>;
   /** Undefined if the winner is a deletion. */
   readonly row: RegisterRow<K, V> | undefined;
+  /** The winner and the concurrent writes, as they are stored. */
+  readonly writes: readonly ValidWrite<K, V>[];
 }
 
 /** Declares a map that any Pi can write to. */
@@ -137,6 +139,15 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     const index = this.indexOf(replica);
     index.sorted ??= [...decided.keys()].sort().flatMap((key) => decided.get(key)?.row ?? []);
     return index.sorted;
+  }
+
+  /**
+   * A number that increases whenever a row changes. A Pi that restarts signs all its entries again,
+   * which changes no row.
+   */
+  revisionIn(replica: Replica): number {
+    this.current(replica);
+    return this.indexOf(replica).revision;
   }
 
   /** The winning write of an entry's key, also if it is a deletion. */
@@ -302,9 +313,11 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
     const index = this.indexOf(replica);
     for (const entryKey of index.changed) {
       index.changed.delete(entryKey);
-      index.sorted = undefined;
-
       const writes = strongestFirst(this.validWrites(replica, entryKey));
+      if (hasSameWrites(writes, index.decided.get(entryKey)?.writes ?? [])) continue;
+
+      index.sorted = undefined;
+      index.revision += 1;
       const [winner, ...concurrent] = writes.map(({ shown }) => shown);
       if (winner === undefined) {
         index.decided.delete(entryKey);
@@ -313,7 +326,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
 
       const { value } = winner;
       const row = value === undefined ? undefined : { ...winner, value, concurrent };
-      index.decided.set(entryKey, { winner, row });
+      index.decided.set(entryKey, { winner, row, writes });
     }
     return index.decided;
   }
@@ -321,7 +334,7 @@ export class Register<K, V> extends KeyedTable<K> implements Table {
   private readonly indexOf = oncePer((replica: Replica): RowIndex<K, V> => {
     const changed = new Set([...replica.origins()].flatMap(({ keys }) => [...keys.of(this.name)]));
     replica.onKeyChange([this], (key) => changed.add(key));
-    return { changed, decided: new Map(), sorted: undefined };
+    return { changed, decided: new Map(), sorted: undefined, revision: 0 };
   });
 }
 
@@ -329,6 +342,16 @@ interface RowIndex<K, V> {
   readonly changed: Set<string>;
   readonly decided: Map<string, Decided<K, V>>;
   sorted: readonly RegisterRow<K, V>[] | undefined;
+  revision: number;
+}
+
+function hasSameWrites<K, V>(
+  writes: readonly ValidWrite<K, V>[],
+  others: readonly ValidWrite<K, V>[],
+): boolean {
+  const isSame = ({ shown, value }: ValidWrite<K, V>, other: ValidWrite<K, V> | undefined) =>
+    shown.id === other?.shown.id && shown.by === other.shown.by && value === other.value;
+  return writes.length === others.length && writes.every((one, at) => isSame(one, others[at]));
 }
 
 function encodeCopy(write: StoredWrite, self: NodeId): Uint8Array {

@@ -29,9 +29,15 @@ const UNSIGNED_SHARE = 0.5;
 /** The limits that can lose signed readings. */
 export type HistoryLimit = "series" | "ended" | "hours" | "readings";
 
+interface Usage {
+  bytes: number;
+}
+
 /** A series, with the readings of its open hours. */
 export interface SeriesState extends NumberedSeries {
   readonly open: Map<Millis, OpenHour>;
+  /** The memory of the open hours of its origin. All series of that origin share this object. */
+  readonly usage: Usage;
 }
 
 /** All known series, with their open hours in memory. */
@@ -45,7 +51,7 @@ export class SeriesIndex {
   /** Not in the file yet. */
   private unsavedSeries: SeriesState[] = [];
   private highest = 0;
-  private readonly openBytes = new Map<NodeId, number>();
+  private readonly usages = new Map<NodeId, Usage>();
   private readonly unsignedBytes = new Map<NodeId, number>();
 
   constructor(private readonly onLimit: (limit: HistoryLimit, name: SeriesName) => void) {}
@@ -134,34 +140,34 @@ export class SeriesIndex {
     state: SeriesState,
     { atMs, steps, holdMs }: Omit<JournalReading, "series">,
   ): "added" | "full" {
-    const { origin } = state.name;
+    const { usage } = state;
     const startMs = spanStart("raw", atMs);
     let hour = state.open.get(startMs);
-    if ((this.openBytes.get(origin) ?? 0) >= ORIGIN_BYTES_MAX || hour?.size === BUCKETS_MAX) {
+    if (usage.bytes >= ORIGIN_BYTES_MAX || hour?.size === BUCKETS_MAX) {
       this.onLimit("readings", state.name);
       return "full";
     }
     if (hour === undefined) {
       if (state.open.size >= OPEN_HOURS_MAX) this.dropFurthest(state, startMs);
-      addTo(this.openBytes, origin, HOUR_BYTES);
+      usage.bytes += HOUR_BYTES;
       hour = new OpenHour();
       state.open.set(startMs, hour);
       this.noteOpen(state.name.origin, startMs);
     }
     hour.add(atMs, steps, holdMs);
-    addTo(this.openBytes, origin, READING_BYTES);
+    usage.bytes += READING_BYTES;
     return "added";
   }
 
   /** Updates `oldestOpenMs` and the free space after hours were closed. */
   recount(): void {
-    this.openBytes.clear();
+    for (const usage of this.usages.values()) usage.bytes = 0;
     this.unsignedBytes.clear();
     this.oldestOpenMs.clear();
-    for (const { name, open } of this.all()) {
+    for (const { name, open, usage } of this.all()) {
       for (const [startMs, { size, unsigned }] of open) {
         this.noteOpen(name.origin, startMs);
-        addTo(this.openBytes, name.origin, HOUR_BYTES + size * READING_BYTES);
+        usage.bytes += HOUR_BYTES + size * READING_BYTES;
         if (unsigned > 0)
           addTo(this.unsignedBytes, name.origin, HOUR_BYTES + unsigned * READING_BYTES);
       }
@@ -194,15 +200,11 @@ export class SeriesIndex {
     return this.bySensor.get(origin)?.get(sensor) ?? [];
   }
 
-  private dropFurthest({ name, open }: SeriesState, fromMs: Millis): void {
+  private dropFurthest({ name, open, usage }: SeriesState, fromMs: Millis): void {
     const firstMs = Math.min(...open.keys());
     const lastMs = Math.max(...open.keys());
     const startMs = fromMs - firstMs > lastMs - fromMs ? firstMs : lastMs;
-    addTo(
-      this.openBytes,
-      name.origin,
-      -HOUR_BYTES - (open.get(startMs)?.size ?? 0) * READING_BYTES,
-    );
+    usage.bytes -= HOUR_BYTES + (open.get(startMs)?.size ?? 0) * READING_BYTES;
     open.delete(startMs);
     this.onLimit("hours", name);
   }
@@ -217,7 +219,10 @@ export class SeriesIndex {
   }
 
   private insert({ number, name }: NumberedSeries): SeriesState {
-    const state = { number, name, open: new Map() };
+    const usage = this.usages.get(name.origin) ?? { bytes: 0 };
+    this.usages.set(name.origin, usage);
+
+    const state = { number, name, open: new Map(), usage };
     this.byNumber.set(number, state);
     const sensors = this.bySensor.get(name.origin) ?? new Map();
     this.bySensor.set(name.origin, sensors.set(name.sensor, [...this.ofSensor(name), state]));
