@@ -1,5 +1,6 @@
 // Loaded with the first connection. The bundle gives the names of a CommonJS package only to static
 // imports such as this one.
+import { Socket } from "node:net";
 import { connect as connectClient, type IClientOptions, type MqttClient } from "mqtt";
 import { systemAuthorities } from "#base/network/authorities";
 import { SECOND_MS } from "#base/time/time";
@@ -17,6 +18,9 @@ export function connect(url: string, options: IClientOptions): MqttClient {
   const trust = usesSystem ? { secureContext: systemAuthorities() } : {};
   const wsOptions = { ...trust, maxPayload: PACKET_BYTES_MAX };
   const client = connectClient(url, { ...options, ...trust, wsOptions });
+  // Otherwise a command for a lamp can wait for the acknowledgement of an earlier packet.
+  if (client.stream instanceof Socket) client.stream.setNoDelay(true);
+
   const refuse = (what: string) => client.emit("error", new Error(`the broker sends ${what}`));
   let bytes = 0;
   client.stream.on("data", (chunk: Buffer) => {

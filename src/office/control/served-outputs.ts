@@ -13,7 +13,7 @@ import { outputTable, rowsOf } from "../devices/outputs/tables.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { passwordTable, unreachedTable } from "../devices/tables.ts";
-import { unreachedNodes } from "../nodes/contact.ts";
+import { offlineNodes, unreachedNodes } from "../nodes/contact.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { targetTable } from "../rooms/tables.ts";
@@ -202,11 +202,24 @@ export class ServedOutputs implements Service {
       if (isShared && (mesh.isClone || mesh.isForgotten)) continue;
       let fromMs = before.get(device.id)?.fromMs;
       if (fromMs === undefined || (isSearching && fromMs > nowMs)) {
-        const mayBeServed = isSearching || rowsOf(replica, device).length > 0;
+        const mayBeServed = isSearching || this.needsHandover(device, nowMs);
         fromMs = isShared && mayBeServed ? nowMs + HANDOVER_MS : nowMs;
       }
       this.served.set(device.id, { device, fromMs });
     }
+  }
+
+  /**
+   * Whether the former Pi of an output needs time to let go of it. A lamp does not wait for a Pi
+   * that is offline, because people are in the dark, and switching it twice does no harm.
+   */
+  private needsHandover(device: OutputDevice, nowMs: Millis): boolean {
+    const { replica, self } = this.context;
+    const [former] = rowsOf(replica, device);
+    if (former === undefined) return false;
+
+    const isOffline = offlineNodes(replica, self, nowMs).includes(former.origin);
+    return device.config.kind !== "light" || !isOffline;
   }
 
   /** Loads the driver, and continues from the newest row of the output. */

@@ -8,6 +8,7 @@ import { type DeviceConfig, parseDevice } from "#firmware-bridge/catalogue";
 import { OUTPUT_PLATFORMS, type OutputPlatform } from "#firmware-bridge/outputs/catalogue";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { faultOfRecord } from "../nodes/fault-record.ts";
@@ -154,7 +155,7 @@ export function servingPi(
 
 /**
  * The Pis among `working` that serve a device, in their order: the three nearest for a radio, and
- * three by rendezvous hashing for a broker. A push sensor has its own Pi and all that got its
+ * three by rendezvous hashing for a broker (but see `lampPis`). A push sensor has its own Pi and all that got its
  * readings. Any other device has its own Pi. Without that, a device in the network has the first by
  * hashing that has not failed to reach it.
  */
@@ -239,7 +240,7 @@ export const hearingPis = ofTables([heardTable], (replica) => {
 });
 
 /** The Pis of each sensor behind the broker. Few Pis share them, as MQTT needs much memory. */
-const brokerPis = ofTables([deviceTable], (replica) => {
+const brokerPis = ofTables([deviceTable, successorTable], (replica) => {
   const { hash } = replica.ports;
   const sensors = [...officeDevices(replica).values()].filter((one) => reachOf(one) === "broker");
   const count = Math.max(LISTENERS_MAX, Math.ceil(sensors.length / SENSORS_PER_BROKER_PI));
@@ -248,8 +249,41 @@ const brokerPis = ofTables([deviceTable], (replica) => {
     const working = [...pis].sort().join();
     if (working === last.working) return last.lists;
     const connected = rendezvous("broker", [...pis], hash).slice(0, count);
-    const listOf = (one: Device) => byWeight(one, connected, replica).slice(0, LISTENERS_MAX);
+    const nearLamp = lampPis(replica, sensors, pis);
+    const listOf = (one: Device) => {
+      const all = new Set([nearLamp.get(one.id) ?? [], byWeight(one, connected, replica)].flat());
+      return [...all].slice(0, LISTENERS_MAX);
+    };
     last = { working, lists: new Map(sensors.map((one) => [one.id, listOf(one)])) };
     return last.lists;
   });
 });
+
+/**
+ * For sensors in the room of a lamp that is behind the broker too: the Pi that switches the lamp.
+ * It listens first, so that motion need not cross the mesh. One Pi gets no more of them than its
+ * usual share.
+ */
+function lampPis(
+  replica: Replica,
+  sensors: readonly Device[],
+  working: ReadonlySet<NodeId>,
+): ReadonlyMap<string, NodeId> {
+  const byId = (left: Device, right: Device) => compareTexts(left.id, right.id);
+  const lamps = [...officeDevices(replica).values()]
+    .filter((device) => isBrokerLamp(device) && working.has(device.pi))
+    .sort(byId);
+  const piOfRoom = new Map(lamps.map(({ room, pi }) => [room, pi]));
+
+  const nearby = sensors.filter(({ room }) => room !== undefined && piOfRoom.has(room)).sort(byId);
+  const byPi = groupBy(nearby, ({ room }) => piOfRoom.get(room) as NodeId);
+  return new Map(
+    [...byPi].flatMap(([pi, some]) =>
+      some.slice(0, SENSORS_PER_BROKER_PI).map(({ id }) => [id, pi] as const),
+    ),
+  );
+}
+
+function isBrokerLamp({ role, config }: Device): boolean {
+  return role === "output" && config.kind === "light" && "discovery_id" in config;
+}

@@ -5,7 +5,7 @@ import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { ofTables } from "#mesh/tables/cached";
-import { absentNodes, offlineNodes } from "../nodes/contact.ts";
+import { absentNodes, nextAbsenceInMs, offlineNodes } from "../nodes/contact.ts";
 import { isNews, recordOfFault } from "../nodes/fault-record.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
@@ -16,14 +16,15 @@ import {
   hearingPis,
   listeningPis,
   officeDevices,
-  pushedPis,
   reportingPis,
 } from "./devices.ts";
 import {
   deviceProblemTable,
+  deviceTable,
   frequentTable,
   heardTable,
   passwordTable,
+  pushedTable,
   unreachedTable,
 } from "./tables.ts";
 
@@ -32,15 +33,19 @@ const LOOK_MS = SECOND_MS;
 /** A task that goes through all devices waits this long for each: 15 s with 500 devices. */
 const MS_PER_DEVICE = 30;
 
-/** The same list until a row changes. */
-const frequentRows = ofTables([frequentTable], (replica) => frequentTable.rows(replica));
+/** A new object whenever a row changes that can move a device to another Pi. */
+const assignments = ofTables([heardTable, pushedTable, frequentTable, unreachedTable], () => ({}));
 
 /** Knows which devices this Pi serves, and publishes their problems. */
 export class Devices implements Service {
+  /** When a device was last edited or the working Pis last changed, monotonic. */
+  changedMs: Millis = -Infinity;
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
-  private basis: Readonly<Record<"all" | "working", unknown> & { more: unknown[] }> | undefined;
+  /** The facts from which `own` was computed. */
+  private basis: Readonly<Record<string, unknown>> = {};
   private working: ReadonlySet<NodeId> = new Set();
+  private cancelLook: (() => void) | undefined;
 
   constructor(readonly context: FeatureContext) {}
 
@@ -48,12 +53,17 @@ export class Devices implements Service {
     const { mesh } = this.context;
     const tables = [...DEVICE_SOURCES, passwordTable, unreachedTable];
     mesh.onEntries((entries) => {
-      if (!entries.some(({ key }) => tables.some((table) => table.isChangedBy(key)))) return;
-      this.basis = undefined;
-      this.look();
+      if (entries.some(({ key }) => tables.some((table) => table.isChangedBy(key)))) this.look();
     });
-    mesh.every(LOOK_MS, () => this.look());
+    mesh.every(LOOK_MS, () => {
+      this.look();
+      this.lookAtNextAbsence();
+    });
     this.look();
+  }
+
+  stop(): void {
+    this.cancelLook?.();
   }
 
   /** Repeats a task that goes through all devices. With many devices, it runs less often. */
@@ -117,12 +127,20 @@ export class Devices implements Service {
     const all = officeDevices(replica);
     const pis = this.workingPis();
     const offline = offlineNodes(replica, self, clock.monotonicMs());
-    const working = [...pis].join();
-    const more = [hearingPis(replica), pushedPis(replica), frequentRows(replica), offline.join()];
-    const isSame = all === this.basis?.all && working === this.basis.working;
-    if (isSame && more.every((one, at) => one === this.basis?.more[at])) return;
+    const basis = {
+      all,
+      edits: deviceTable.revisionIn(replica),
+      passwords: passwordTable.revisionIn(replica),
+      working: [...pis].join(),
+      assignments: assignments(replica),
+      offline: offline.join(),
+    };
+    const hasChanged = (part: keyof typeof basis) => basis[part] !== this.basis[part];
+    const isSame = !(["all", "passwords", "working"] as const).some(hasChanged);
+    if (isSame && !hasChanged("assignments") && !hasChanged("offline")) return;
 
-    this.basis = { all, working, more };
+    if (hasChanged("edits") || hasChanged("working")) this.changedMs = clock.monotonicMs();
+    this.basis = basis;
     this.working = pis;
     const before = this.own;
     this.own = [...all.values()].filter((device) =>
@@ -171,6 +189,15 @@ export class Devices implements Service {
 
     for (const id of unconfirmed.keys()) deviceProblemTable.delete(context, id);
     return troubled;
+  }
+
+  /** Lamps wait for the failover, so it must not wait for the next regular look as well. */
+  private lookAtNextAbsence(): void {
+    const { replica, self, clock, timers } = this.context;
+    const leftMs = nextAbsenceInMs(replica, self, clock.monotonicMs());
+    this.cancelLook?.();
+    if (leftMs < 2 * LOOK_MS)
+      this.cancelLook = timers.set(Math.ceil(leftMs) + 2, () => this.look());
   }
 
   private firstFault(

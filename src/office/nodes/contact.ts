@@ -94,6 +94,12 @@ export function absentNodes(replica: Replica, self: NodeId, nowMs: Millis): read
   );
 }
 
+/** The time until the next Pi that has just been lost can count as absent. Infinity if none. */
+export function nextAbsenceInMs(replica: Replica, self: NodeId, nowMs: Millis): Millis {
+  const times = unreachedNodes(replica, self, nowMs).map(({ ageMs }) => ABSENT_MS - ageMs);
+  return Math.min(...times.filter((leftMs) => leftMs >= 0));
+}
+
 /** Counts a Pi as in contact until `untilMs`, without links. */
 export function assumeContact(replica: Replica, node: OriginState, untilMs: Millis): void {
   memoryOf(replica).reachedMs.set(node, untilMs);

@@ -123,13 +123,15 @@ export class WirelessPublisher {
     const key = keyOf(reading);
     const measuredMs = this.context.clock.monotonicMs();
     const newest = this.newest.get(key);
+    // After a failover, the office's value is from before it, even if it is the same.
+    const isFirst = !this.heard.has(key) && this.placeOf(device, this.offline()) === 0;
     this.heard.set(key, { value: reading.value, takenMs: measuredMs - (reading.ageMs ?? 0) });
     if (isSlowKind(reading.kind)) {
       const sinceMs = this.waiting.get(key)?.differsSinceMs ?? measuredMs;
-      const differsSinceMs = differs(reading, newest) ? sinceMs : undefined;
+      const differsSinceMs = isFirst || differs(reading, newest) ? sinceMs : undefined;
       this.waiting.set(key, { reading, measuredMs, differsSinceMs });
       // A first value does not wait for the round.
-      if (newest === undefined) this.round = undefined;
+      if (newest === undefined || isFirst) this.round = undefined;
     } else {
       const waitMs = this.placeOf(device, this.offline()) * STEP_MS.event;
       this.context.timers.set(waitMs, () => this.writeEvent(device, { reading, measuredMs }));
@@ -157,7 +159,7 @@ export class WirelessPublisher {
         known?.held.entry.origin === entry.origin &&
         reading.ageMs > (reading.lateMs ?? 0) &&
         writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
-      if (isKnown || known?.reading === reading) continue;
+      if (isKnown || known?.held.entry === entry) continue;
       if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) continue;
       const other = known?.held.entry.origin === entry.origin ? undefined : known;
       const one = { reading, measuredMs, held };
