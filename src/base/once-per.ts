@@ -10,3 +10,35 @@ export function oncePer<K extends object, T>(compute: (object: K) => T): (object
     return kept.result;
   };
 }
+
+/** The functions that empty the caches of `brieflyPer` which hold results now. */
+const filledCaches = new Set<() => void>();
+
+/**
+ * Like `oncePer`, but a result is only kept until the next call of `forgetBriefResults`.
+ *
+ * Use it for large results that several functions need at the same moment. If they were kept as
+ * long as their objects, they would move to the old heap, which is expensive to collect.
+ */
+export function brieflyPer<K extends object, T>(compute: (object: K) => T): (object: K) => T {
+  let cached: ((object: K) => T) | undefined;
+  const empty = () => {
+    cached = undefined;
+  };
+
+  return (object) => {
+    if (cached === undefined) {
+      cached = oncePer(compute);
+      filledCaches.add(empty);
+    }
+    return cached(object);
+  };
+}
+
+/** Empties the caches of `brieflyPer`. A node calls this whenever it has handled an event. */
+export function forgetBriefResults(): void {
+  if (filledCaches.size === 0) return;
+
+  for (const empty of filledCaches) empty();
+  filledCaches.clear();
+}

@@ -44,7 +44,7 @@ const findingsTable = ownTable({
   name: "findings",
   key: singleKey,
   record: record({ findings: many(nested(1, finding), FINDINGS_MAX) }),
-  isRoutine: () => true,
+  isRoutine: true,
 });
 
 export const doctorFeature: Feature<Doctor> = {

@@ -12,6 +12,7 @@ import type { DiscoverySources } from "#mesh/discovery/sources";
 import type { LinkTransport } from "#mesh/links/port";
 import type { NodeContext } from "#mesh/node-context";
 import type { Overlay } from "#mesh/protocol/overlay/overlay";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Store } from "#mesh/store/port";
 import type { Table } from "#mesh/tables/table";
 import { Wiper } from "#mesh/tables/wiper";
@@ -47,7 +48,10 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
    * of a deleted room. They are stored first, so that an interrupted request can be repeated.
    */
   impliedChanges?(changes: readonly Change[], feature: T): readonly Change[];
-  /** The problems of its Pis, devices or rooms, for the one list that all views show. */
+  /**
+   * The problems of its Pis or devices, for the one list that all views show. Every Pi calls this
+   * every few seconds, so it must not compute rooms.
+   */
   problems?(feature: T, context: FeatureContext): readonly Problem[];
   /** Creates the feature, but starts nothing. Undefined: this node does not have it. */
   create(context: Context): T | undefined | Promise<T>;
@@ -150,7 +154,12 @@ export interface FeatureContext extends BareNode {
   metrics(scope: MetricScope): readonly Metric[];
 }
 
-export type ChangeListener = (lists: ReadonlySet<string>, urgency: Urgency) => void;
+/** `entries` is missing if the connections between the Pis have changed. */
+export type ChangeListener = (
+  lists: ReadonlySet<string>,
+  urgency: Urgency,
+  entries?: readonly Entry[],
+) => void;
 type StartTime = "before the mesh" | "after the mesh";
 
 /** Creates features in their order. The caller starts the returned services. */
@@ -175,7 +184,7 @@ export async function createFeatures<Node extends BareNode>(
     subscribe(listener: ChangeListener) {
       const endEntries = node.mesh.onEntries((entries) => {
         const { lists, urgency } = node.mesh.tables.changeOf(entries);
-        listener(lists, urgency);
+        listener(lists, urgency, entries);
       });
       const endOverlay = node.mesh.onOverlay(() => listener(new Set(["mesh", "nodes"]), "urgent"));
       return () => {

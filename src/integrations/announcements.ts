@@ -28,9 +28,12 @@ export interface News {
   readonly content?: () => Content | Promise<Content>;
 }
 
+/** Whether this Pi sends a destination's messages now, or would take over from the Pi that does. */
+export type AnnouncerRole = "announcer" | "standby";
+
 export interface NewsSource {
   /** Keeps times, so that any Pi can take over. Every Pi calls it, and before each `next`. */
-  watch?(told: readonly string[], nowMs: Millis): void;
+  watch?(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void;
   /** Finds the next news, from the announced topics. Only the Pi that announces calls it. */
   next(told: readonly string[], nowMs: Millis): News | undefined;
 }

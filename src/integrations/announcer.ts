@@ -4,8 +4,9 @@ import type { Problem } from "#base/problems/problem";
 import { LASTING_MS } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { AlertNews } from "./alerts/alert-news.ts";
+import { AlertNews, type ProblemSource } from "./alerts/alert-news.ts";
 import {
+  type AnnouncerRole,
   announcerOf,
   currentRecords,
   type News,
@@ -48,7 +49,7 @@ const SOURCES = {
   advice: { everyMs: 0, create: adviceNews },
   alerts: {
     everyMs: 5 * SECOND_MS,
-    create: (context: IntegrationContext, to: Notifier, problems: () => readonly Problem[]) =>
+    create: (context: IntegrationContext, to: Notifier, problems: ProblemSource) =>
       new AlertNews(context, to, problems),
   },
   report: { everyMs: 20 * SECOND_MS, create: reportNews },
@@ -89,15 +90,15 @@ interface Destination {
 export class Announcer implements Service {
   private readonly all: readonly Destination[];
   private readonly startedMs: Millis;
-  /** Listing them goes through all devices and rooms, so the jobs of one update share that. */
-  private problems: readonly Problem[] | undefined;
+  /** The jobs of one update share the lists of problems. */
+  private problems: Partial<Record<AnnouncerRole, readonly Problem[]>> = {};
 
   constructor(
     private readonly context: IntegrationContext,
     private readonly notifiers: readonly Notifier[],
   ) {
     this.startedMs = context.clock.monotonicMs();
-    const problems = () => (this.problems ??= context.services.alerts.list());
+    const problems: ProblemSource = (role) => (this.problems[role] ??= this.listProblems(role));
     this.all = notifiers.map((notifier) => ({
       notifier,
       jobs: [...new Set(notifier.gets)].map((type) => {
@@ -160,7 +161,7 @@ export class Announcer implements Service {
     }
 
     if (!readiness.isReady()) return;
-    this.problems = undefined;
+    this.problems = {};
     const keys: string[] = [];
     for (const to of this.all) {
       const destination = to.notifier.id();
@@ -177,6 +178,12 @@ export class Announcer implements Service {
     if (idsOf(this.notifiers).length === this.all.length) records.keepAnnouncements(keys);
   }
 
+  /** Only the announcer computes rooms. A Pi that takes over begins to time their problems. */
+  private listProblems(role: AnnouncerRole): readonly Problem[] {
+    const { alerts } = this.context.services;
+    return role === "announcer" ? alerts.listToAnnounce() : alerts.listWithoutRooms();
+  }
+
   private look(to: Destination, job: Job, key: string, destination: string): void {
     const { records, clock } = this.context;
     const all = records.announcements(key);
@@ -185,10 +192,12 @@ export class Announcer implements Service {
     if (own && !currentRecords(all).includes(own)) records.deleteAnnouncement(key);
 
     const told = toldTopics(all);
-    job.source.watch?.(told, nowMs);
     const able = records.able(destination);
     const announcer = announcerOf(all, job.type === "alerts" ? records.seasoned(able) : able);
-    const news = announcer === records.self ? job.source.next(told, nowMs) : undefined;
+    const role = announcer === records.self ? "announcer" : "standby";
+    job.source.watch?.(told, nowMs, role);
+
+    const news = role === "announcer" ? job.source.next(told, nowMs) : undefined;
     if (news?.content === undefined) {
       job.pending = undefined;
       if (news !== undefined) this.record(key, news);

@@ -3,7 +3,7 @@ import type { OfficeSettings } from "#config/office-schema";
 import type { NodeContext } from "#mesh/node-context";
 import type { Alerts } from "#office/alerts/feature";
 import type { AskServices } from "#office/ask/view";
-import type { Advice } from "#office/control/advice";
+import type { Advice } from "#office/control/advice/advice";
 import type { Outputs } from "#office/control/outputs";
 import type { MeshStatus } from "#office/nodes/mesh-status";
 import type { Nodes } from "#office/nodes/office-nodes";

@@ -40,12 +40,13 @@ export class Conditions {
 export function adviceNews({ services }: IntegrationContext, to: Notifier): NewsSource {
   const unknown = new Conditions();
   const next: NewsSource["next"] = (told, nowMs) => {
-    const rooms = services.office.rooms();
+    const isTold = (room: string, text: string) =>
+      told.length > 0 && told.includes(adviceTopic(room, text));
     const advised = services.advice
-      .states(rooms)
+      .states(isTold)
       .filter(({ room, kind }) => isAmong(to.rooms, room) && isAmong(to.kinds, kind));
     // Rules with the same text for a room count as one, which is over when all of them are.
-    const topics = groupBy(advised, ({ room, text }) => hashOf(`${room} ${text}`));
+    const topics = groupBy(advised, ({ room, text }) => adviceTopic(room, text));
     const missing = told.filter((topic) => !topics.has(topic));
     const since = unknown.update(missing, nowMs);
     const ended = told.filter(
@@ -57,15 +58,18 @@ export function adviceNews({ services }: IntegrationContext, to: Notifier): News
     for (const [topic, rules] of topics) {
       const active = rules.find(({ state }) => state === "active");
       if (!active || told.includes(topic) || fitting(told, [topic]).length === 0) continue;
-      const { room, kind, text } = active;
-      const { name, readings = [] } = rooms.find((view) => view.room === room) ?? {};
-      const { value, unit } = readings.find((view) => view.kind === kind) ?? {};
-      const content = { type: "advice", room, roomName: name, kind, text, value, unit } as const;
+      const { room, roomName, kind, text, reading } = active;
+      const { value, unit } = reading ?? {};
+      const content = { type: "advice", room, roomName, kind, text, value, unit } as const;
       return { begun: [topic], ended, content: () => content };
     }
     return undefined;
   };
   return { next };
+}
+
+function adviceTopic(room: string, text: string): string {
+  return hashOf(`${room} ${text}`);
 }
 
 /** The summary of the last week, on Monday morning or as soon after it as a Pi runs. */

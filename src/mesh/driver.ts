@@ -1,6 +1,7 @@
 import type { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
 import type { Log } from "#base/log";
+import { forgetBriefResults } from "#base/once-per";
 import { fault } from "#base/problems/fault";
 import { ok, type Result } from "#base/result";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -394,6 +395,7 @@ export class MeshDriver {
     persistence.collectChanges();
     this.scheduleWake();
     this.endTurnSoon();
+    forgetBriefResults();
   }
 
   /**

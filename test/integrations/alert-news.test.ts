@@ -52,12 +52,15 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
   const office = { problems: [] as readonly Problem[], canTell: true, seen: [] as Problem[] };
   const alerts = {
     list: () => office.problems,
-    subjects: () => office.seen.map((one) => ({ ...one, canTell: () => office.canTell })),
+    subject: (kind: string, id: string) => {
+      const seen = office.seen.find(({ subject }) => subject.kind === kind && subject.id === id);
+      return seen && { ...seen, canTell: () => office.canTell };
+    },
   };
   const context = {
     config: { office: { language, degrees: "C" } },
     records: { self: "self" },
-    services: { alerts, office: { rooms: () => ROOMS } },
+    services: { alerts, office: { knownRooms: () => ROOMS } },
   } as unknown as IntegrationContext;
   const notifier = { name: "slack #all", chat: "slack", rooms: [], ...to } as unknown as Notifier;
   const source = new AlertNews(context, notifier, alerts.list);
@@ -70,7 +73,7 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
     office.seen.push(...problems);
     const texts: string[] = [];
     for (const endMs = nowMs + spanMs; nowMs < endMs; nowMs += STEP_MS) {
-      source.watch(told, nowMs);
+      source.watch(told, nowMs, "announcer");
       const news = source.next(told, nowMs);
       if (news === undefined) continue;
       if (news.content) texts.push((await news.content()).text);

@@ -1,7 +1,7 @@
 import type { TestContext } from "node:test";
 import { integrationsFeature } from "#integrations/feature";
 import { CHAT_MODULES } from "#integrations/start";
-import type { Advised } from "#office/control/advice";
+import type { Advised } from "#office/control/advice/history";
 import { controlFeature } from "#office/control/feature";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { StandInService } from "./stand-in-service.ts";

@@ -170,8 +170,9 @@ export class Rig {
   thermostats: readonly ThermostatDocument[] = [];
   /** Nodes that report that they can't reach the broker. */
   failing: readonly string[] = [];
-  /** How often a bridge has read the rooms. */
+  /** How often a bridge has read all rooms. */
   looks = 0;
+  changedRooms: ReadonlySet<string> | "unknown" = "unknown";
   readonly listeners: ChangeListener[] = [];
 
   constructor(names: readonly string[], more: Partial<MqttSettings> = {}) {
@@ -187,8 +188,9 @@ export class Rig {
   }
 
   /** Tells the bridges of new entries. */
-  notify(urgency: "routine" | "urgent"): void {
-    for (const listener of this.listeners) listener(new Set(["rooms"]), urgency);
+  notify(urgency: "routine" | "urgent", rooms: Rig["changedRooms"] = "unknown"): void {
+    this.changedRooms = rooms;
+    for (const listener of this.listeners) listener(new Set(["rooms"]), urgency, []);
   }
 
   roles(): readonly string[] {
@@ -286,10 +288,11 @@ export class RigNode {
     const { rig } = this;
     return {
       office: {
-        rooms: () => {
-          rig.looks += 1;
-          return rig.rooms;
+        rooms: (keys?: ReadonlySet<string>) => {
+          if (keys === undefined) rig.looks += 1;
+          return rig.rooms.filter(({ room }) => keys?.has(room) ?? true);
         },
+        changedRooms: () => rig.changedRooms,
         nodes: () => [],
         readings: () => rig.readings,
         subscribe: (listener: ChangeListener) => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Delivery } from "#integrations/delivery";
 import { announcedTable, answeredTable } from "#integrations/tables";
-import type { Advised } from "#office/control/advice";
+import type { Advised } from "#office/control/advice/history";
 import type { MemoryOffice } from "../support/memory-office.ts";
 import { until } from "../support/until.ts";
 import { meshOf, type Node } from "./chat-office.ts";

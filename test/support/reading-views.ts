@@ -1,16 +1,41 @@
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { sampleRows, samplesIn } from "#office/devices/stored-readings";
 import { namedNodes } from "#office/nodes/nodes";
+import type { RoomRules } from "#office/rooms/chosen-sensors";
+import type { CurrentRooms, OfficeNow } from "#office/rooms/current-rooms";
 import { doorFolds } from "#office/rooms/doors";
-import { counted, newestFirst, type ReadingsContext, samplesOfNode } from "#office/rooms/rooms";
-import type { ReadingView } from "#office/rooms/views";
+import {
+  counted,
+  newestFirst,
+  type ReadingsContext,
+  roomView,
+  sampleView,
+} from "#office/rooms/rooms";
+import type { ReadingView, RoomView } from "#office/rooms/views";
 
 /** The newest value of every sensor, newest first. Unlike `CurrentRooms`, it remembers nothing. */
 export function readingViews(replica: Replica, context: ReadingsContext): readonly ReadingView[] {
   const { self, nowMs, arrivals } = context;
   const folds = doorFolds(replica, nowMs);
   const all = namedNodes(replica, self, nowMs, arrivals)
-    .flatMap((node) => [...samplesOfNode(replica, node, context).values()])
+    .flatMap((node) => sampleRows(node.node).map((held) => ({ node, held })))
+    .flatMap((source) =>
+      samplesIn(source.held.entry).map((stored) => sampleView(replica, source, stored, context)),
+    )
     .flatMap(({ readings }) => readings)
     .map((view) => counted(view, replica, folds));
   return newestFirst(all);
+}
+
+/** The rooms of these readings, sorted by key, without targets and occupancy. */
+export function roomViews(readings: readonly ReadingView[], context: { rules: RoomRules }) {
+  const keys = [...new Set(readings.map(({ room }) => room))].sort();
+  const readingsIn = (key: string) => readings.filter(({ room }) => room === key);
+  return keys.map((key) => roomView(key, readingsIn(key), context));
+}
+
+/** All rooms that the office knows. */
+export function allRooms(current: CurrentRooms, now: OfficeNow): readonly RoomView[] {
+  const keys = current.known(now).map(({ room }) => room);
+  return current.views(keys, now);
 }

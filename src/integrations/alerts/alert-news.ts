@@ -4,7 +4,7 @@ import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
 import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { fitting, type News, type NewsSource } from "../announcements.ts";
+import { type AnnouncerRole, fitting, type News, type NewsSource } from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
 import { Conditions, isAmong } from "../news.ts";
 import type { Notifier } from "../notifier.ts";
@@ -19,6 +19,9 @@ const CALM_MS = 90 * SECOND_MS;
 const TAKEOVER_MS = 30 * SECOND_MS;
 /** Each time a problem returns within a day, it must be gone this many times longer. */
 const FLAPPING_FACTOR = 5;
+
+/** Lists the present problems. Those of rooms are missing for a Pi on standby. */
+export type ProblemSource = (role: AnnouncerRole) => readonly Problem[];
 
 interface PastTopic {
   /** How often it was announced. */
@@ -47,19 +50,21 @@ export class AlertNews implements NewsSource {
   constructor(
     private readonly context: IntegrationContext,
     private readonly to: Notifier,
-    private readonly problemsNow: () => readonly Problem[],
+    private readonly problemsNow: ProblemSource,
   ) {
     this.text = new AlertText(context);
   }
 
-  watch(told: readonly string[], nowMs: Millis): void {
-    const problems = this.problemsNow();
+  watch(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
+    const problems = this.problemsNow(role);
     this.listed = new Map(problems.map((one) => [one.id, one]));
     const allowed = problems.filter((one) => this.mayTell(one));
     this.timed = this.episodes.update(allowed, nowMs);
     this.remember(told, nowMs);
 
-    this.gone = this.endedAmong(told.filter((topic) => !this.listed.has(topic)));
+    const isVisible = (topic: string) =>
+      role === "announcer" || partsOfProblemId(topic).kind !== "room";
+    this.gone = this.endedAmong(told.filter((one) => isVisible(one) && !this.listed.has(one)));
     this.goneSince = this.absent.update([...this.gone.keys()], nowMs);
     this.noteRecoveries(told, nowMs);
   }
@@ -153,12 +158,9 @@ export class AlertNews implements NewsSource {
   /** The missing topics of which this Pi can tell that they are over. */
   private endedAmong(missing: readonly string[]): ReadonlyMap<string, EndedProblem> {
     const ended = new Map<string, EndedProblem>();
-    if (missing.length === 0) return ended;
-
-    const states = this.context.services.alerts.subjects();
     for (const topic of missing) {
       const { kind, id, type } = partsOfProblemId(topic);
-      const state = states.find(({ subject }) => subject.kind === kind && subject.id === id);
+      const state = this.context.services.alerts.subject(kind, id);
       if (state !== undefined && !state.canTell(type)) continue;
 
       const last = this.past.get(topic)?.last;

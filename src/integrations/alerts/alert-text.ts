@@ -79,7 +79,7 @@ export class AlertText {
   /** One line for each different text, with the subjects that have it. */
   private message(heading: string, all: readonly Line[]): string {
     const { t } = this;
-    const rooms = new Map(this.context.services.office.rooms().map((one) => [one.room, one]));
+    const rooms = new Map(this.context.services.office.knownRooms().map((one) => [one.room, one]));
     const named = ({ subject, room }: Line) => {
       if (subject === undefined) return t("unknown");
       if (subject.kind === "office") return t("office");

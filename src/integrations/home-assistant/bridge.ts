@@ -8,7 +8,13 @@ import { Attempts, pauseMs } from "../delivery.ts";
 import type { ConnectionDocument } from "../schemas.ts";
 import { type BrokerLink, type BrokerMessage, brokerOpener, type OpenBroker } from "./broker.ts";
 import { Commands } from "./commands.ts";
-import { type DiscoverySettings, devicesOf, messagesOf, sensorDevicesOf } from "./devices.ts";
+import {
+  type DiscoverySettings,
+  devicesOf,
+  messagesOf,
+  roomDevicesOf,
+  sensorDevicesOf,
+} from "./devices.ts";
 import { Retained, type RetainedMessage } from "./retained.ts";
 import { Topics } from "./topics.ts";
 
@@ -18,10 +24,10 @@ const SOON_MS = SECOND_MS / 4;
 /** Changes within this time are published together. */
 const GATHER_MS = 100;
 /**
- * Without urgent news, a large office is looked at less often: from 500 devices on, every 10 s.
- * A look computes all rooms, and finds slow values and what time has changed, such as a schedule.
+ * A large office is looked at as a whole less often: from 500 devices on, every 30 s. Such a look
+ * computes all rooms, and finds slow values and what time has changed, such as a schedule.
  */
-const LOOK_MS = { perDevice: 20, max: 10 * SECOND_MS };
+const LOOK_MS = { perDevice: 60, max: 30 * SECOND_MS };
 /** Single devices are updated less often when there are many: 500 once a minute. */
 const MS_PER_SENSOR_DEVICE = 120;
 /** The longest pause between attempts to connect. */
@@ -50,8 +56,12 @@ interface ActiveLink {
   firstStatus: string;
   /** Since when this node publishes. Undefined while it is on standby. */
   publishingMs: Millis | undefined;
-  /** When to look at the office next. 0 after urgent news. */
+  /** When to look at the whole office next. 0 after urgent news that is not about single rooms. */
   lookMs: Millis;
+  /** When a message that has been held back is due. */
+  dueMs: Millis;
+  /** The rooms with urgent news since the last look. */
+  readonly changedRooms: Set<string>;
 }
 
 export function create(settings: MqttSettings, context: IntegrationContext): Connection {
@@ -77,6 +87,8 @@ export class Bridge implements Connection {
   private readonly attempts: Attempts;
   private nextMs: Millis = 0;
   private deviceCount = 0;
+  /** The messages of the last look, by topic. */
+  private wanted = new Map<string, RetainedMessage>();
   private sensors = { count: 0, untilMs: 0, topics: new Map<string, RetainedMessage>() };
   /** Which Pis were online at the last update. No entry tells that one has fallen silent. */
   private presence = "";
@@ -121,8 +133,13 @@ export class Bridge implements Connection {
       return "stop";
     });
     this.context.records.every(UPDATE_MS, () => this.update());
-    this.unsubscribe = this.context.services.office.subscribe((lists, urgency) => {
-      if (urgency === "urgent" && lists.size > 0) this.updateSoon();
+
+    const { office } = this.context.services;
+    this.unsubscribe = office.subscribe((lists, urgency, entries) => {
+      const isPublishing = this.active?.publishingMs !== undefined;
+      if (!isPublishing || urgency !== "urgent" || lists.size === 0) return;
+
+      this.updateSoon(entries === undefined ? "unknown" : office.changedRooms(entries));
     });
   }
 
@@ -167,9 +184,14 @@ export class Bridge implements Connection {
     void this.publishChanges(this.active);
   }
 
-  private updateSoon(): void {
-    if (this.active?.publishingMs === undefined) return;
-    this.active.lookMs = 0;
+  /** Looks at these rooms in a moment, or at everything if it is unknown what has changed. */
+  private updateSoon(rooms: ReadonlySet<string> | "unknown" = "unknown"): void {
+    const { active } = this;
+    if (active?.publishingMs === undefined) return;
+
+    if (rooms === "unknown") active.lookMs = 0;
+    else for (const room of rooms) active.changedRooms.add(room);
+
     this.cancelUpdate ??= this.context.timers.set(GATHER_MS, () => {
       this.cancelUpdate = undefined;
       this.update();
@@ -194,6 +216,8 @@ export class Bridge implements Connection {
       firstStatus: "",
       publishingMs: undefined,
       lookMs: 0,
+      dueMs: Infinity,
+      changedRooms: new Set(),
     };
     this.active = active;
     const own = records.idOf("client", records.self, this.id()).slice(0, CLIENT_DIGITS);
@@ -259,12 +283,17 @@ export class Bridge implements Connection {
     this.isPublishing = true;
     try {
       if (!(await this.isPublisher(active, link))) return;
-      if (!this.isLookDue(active)) return;
 
-      active.lookMs = Number.POSITIVE_INFINITY;
-      const nextMs = await this.look(active, link);
+      if (this.isLookDue(active)) this.lookAtOffice(active);
+      else if (active.changedRooms.size > 0) this.lookAtRooms(active.changedRooms);
+      else if (this.nowMs() < active.dueMs) return;
+      active.changedRooms.clear();
+
+      await this.publishWanted(active, link);
+
+      // More news may have arrived while the broker was acknowledging.
       if (active.lookMs === 0) this.updateSoon();
-      else active.lookMs = nextMs;
+      else if (active.changedRooms.size > 0) this.updateSoon(active.changedRooms);
     } catch {
       link.drop();
     } finally {
@@ -279,21 +308,41 @@ export class Bridge implements Connection {
     return this.nowMs() >= lookMs || this.presence !== before || this.commands.isWaiting;
   }
 
-  /** Carries out commands and publishes changes. Returns when to look again. */
-  private async look({ publishingMs }: ActiveLink, link: BrokerLink): Promise<Millis> {
-    const { services, counters } = this.context;
-    if (this.commands.isWaiting) this.commands.apply(services.office.rooms());
+  /** Carries out commands, and computes the messages for the whole office. */
+  private lookAtOffice(active: ActiveLink): void {
+    if (this.commands.isWaiting) this.commands.apply(this.context.services.office.rooms());
 
-    const wanted = this.wantedTopics();
+    this.wanted = this.wantedTopics();
+    const restMs = Math.min(LOOK_MS.max, this.deviceCount * LOOK_MS.perDevice);
+    active.lookMs = this.nowMs() + restMs;
+  }
+
+  /** Computes the messages of some rooms again, and keeps all others. */
+  private lookAtRooms(rooms: ReadonlySet<string>): void {
+    const { office, outputs, thermostats, node } = this.context.services;
+    const state = {
+      url: node.view().office_url ?? undefined,
+      rooms: office.rooms(rooms),
+      nodes: office.nodes(),
+      readings: office.readings(rooms),
+      outputs: outputs.all(),
+      thermostats: [...rooms].flatMap((room) => thermostats.of(room) ?? []),
+      people: [],
+    };
+
+    const messages = messagesOf(roomDevicesOf(state, this.devices), this.devices);
+    for (const [topic, message] of messages) this.wanted.set(topic, message);
+  }
+
+  private async publishWanted(active: ActiveLink, link: BrokerLink): Promise<void> {
     const nowMs = this.nowMs();
-    const isSettled = nowMs - (publishingMs ?? nowMs) >= DELETE_AFTER_MS;
+    const isSettled = nowMs - (active.publishingMs ?? nowMs) >= DELETE_AFTER_MS;
     const publish = (topic: string, text: string) => link.publish(topic, text);
     const old = isSettled ? "delete" : "keep";
-    const count = await this.retained.update(wanted, publish, { old, nowMs });
-    if (count > 0) counters.add("watercooler_mqtt_messages_total", "delivered", count);
 
-    const restMs = Math.min(LOOK_MS.max, this.deviceCount * LOOK_MS.perDevice);
-    return Math.min(nowMs + restMs, this.retained.dueMs(nowMs));
+    const count = await this.retained.update(this.wanted, publish, { old, nowMs });
+    if (count > 0) this.context.counters.add("watercooler_mqtt_messages_total", "delivered", count);
+    active.dueMs = this.retained.dueMs(nowMs);
   }
 
   /** Decides whether this node publishes or is on standby, and prepares a change. */
@@ -315,7 +364,7 @@ export class Bridge implements Connection {
     return true;
   }
 
-  private wantedTopics(): ReadonlyMap<string, RetainedMessage> {
+  private wantedTopics(): Map<string, RetainedMessage> {
     const { office, people, outputs, thermostats, node } = this.context.services;
     const state = {
       url: node.view().office_url ?? undefined,

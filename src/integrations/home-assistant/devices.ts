@@ -69,13 +69,22 @@ export function devicesOf(
   office: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
-  const readings = office.readings.filter(({ mountedOn }) => mountedOn);
-  const contacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
-  const devices = [
-    ...office.rooms.map((room) => roomDevice(room, contacts, settings)),
+  const others = [
     ...byName(office.nodes).map((node) => nodeDevice(node, office, settings)),
     ...(office.people.length === 0 ? [] : [peopleDevice(office.people, settings)]),
   ];
+  return [...roomDevicesOf(office, settings), ...others];
+}
+
+/** One for each room that has anything to show. */
+export function roomDevicesOf(
+  office: OfficeView,
+  settings: DiscoverySettings,
+): readonly AnnouncedDevice[] {
+  const readings = office.readings.filter(({ mountedOn }) => mountedOn);
+  const contacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
+
+  const devices = office.rooms.map((room) => roomDevice(room, contacts, settings));
   return devices.filter(({ components }) => Object.keys(components).length > 0);
 }
 

@@ -54,11 +54,7 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
 
 function classOf(kind: Kind): KindClass {
   const device_class = DEVICE_CLASSES[kind];
-  const name = kindName(kind, "en");
-  const named =
-    device_class === undefined
-      ? { name: name.charAt(0).toUpperCase() + name.slice(1) }
-      : { device_class };
+  const named = device_class === undefined ? { name: titleOf(kind) } : { device_class };
   if (isBooleanKind(kind)) return { platform: "binary_sensor", ...named };
   const { unit, decimals } = KINDS[kind];
   const { symbol } = UNITS[unit];
@@ -68,6 +64,11 @@ function classOf(kind: Kind): KindClass {
     ...(symbol === "" ? {} : { unit_of_measurement: symbol }),
     suggested_display_precision: decimals,
   };
+}
+
+function titleOf(kind: Kind): string {
+  const name = kindName(kind, "en");
+  return name.charAt(0).toUpperCase() + name.slice(1);
 }
 
 /** The step of a target in Home Assistant. */

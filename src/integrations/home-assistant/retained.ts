@@ -48,6 +48,8 @@ export class Retained {
   private readonly repeats = new Map<string, Millis>();
   /** States in which only slow values have changed wait until then. */
   private slowMs: Millis = 0;
+  /** Whether the last update has left such a state unpublished. */
+  private isHoldingBack = false;
 
   constructor(private readonly topics: Topics) {}
 
@@ -67,7 +69,8 @@ export class Retained {
   /** The next time after `nowMs` at which a message may end its wait. Infinity if there is none. */
   dueMs(nowMs: Millis): Millis {
     let dueMs = Number.POSITIVE_INFINITY;
-    for (const atMs of [this.slowMs, ...this.repeats.values()]) {
+    const slowTimes = this.isHoldingBack ? [this.slowMs] : [];
+    for (const atMs of [...slowTimes, ...this.repeats.values()]) {
       if (atMs > nowMs) dueMs = Math.min(dueMs, atMs);
     }
     return dueMs;
@@ -104,6 +107,10 @@ export class Retained {
       this.repeats.delete(topic);
     }
     for (const [topic, text] of messages) this.remember(topic, text);
+
+    const isUnpublished = ([topic, { text }]: readonly [string, RetainedMessage]) =>
+      this.published.get(topic)?.text !== text;
+    this.isHoldingBack = [...wanted].some(isUnpublished);
     return messages.length;
   }
 

@@ -1,6 +1,6 @@
 import { bytes, type Field, mapped, type RecordCodec } from "#base/bytes/tlv";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
-import { oncePer } from "#base/once-per";
+import { brieflyPer, oncePer } from "#base/once-per";
 import { ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Millis } from "#base/time/time";
@@ -9,6 +9,11 @@ import type { HeldEntry, OriginState } from "../protocol/replica/origin-state.ts
 import type { Replica } from "../protocol/replica/replica.ts";
 import type { Durability } from "../store/port.ts";
 import { KeyedTable, type Table, type TableDeclaration, type WriteContext } from "./table.ts";
+
+/** `true` stands for a test that all values pass, and saves decoding them. */
+type ValueTest<V> = true | ((value: V) => boolean);
+
+type EncodedRow = Pick<Entry, "origin" | "key" | "value">;
 
 export interface OwnTableDeclaration<K, V>
   extends TableDeclaration<K>,
@@ -22,9 +27,14 @@ export interface OwnTableDeclaration<K, V>
   /** For a value that states its own age: the same value, whole milliseconds older. */
   readonly aged?: (value: NoInfer<V>, moreMs: Millis) => NoInfer<V>;
   /** Whether nobody waits for this value. By default a change is urgent. */
-  readonly isRoutine?: (value: NoInfer<V>) => boolean;
+  readonly isRoutine?: ValueTest<NoInfer<V>>;
   /** Whether this value may wait 15 minutes for the disk. By default it may not. */
-  readonly isSavedSeldom?: (value: NoInfer<V>) => boolean;
+  readonly isSavedSeldom?: ValueTest<NoInfer<V>>;
+  /**
+   * For values that are replaced all the time, and mostly never read. They are decoded again for
+   * each use, so `get` and `rows` return new objects. By default an entry is decoded once.
+   */
+  readonly isKeptEncoded?: true;
 }
 
 /** One Pi's valid value for a key. */
@@ -49,15 +59,19 @@ export function ownTable<K, V>(declaration: OwnTableDeclaration<K, V>): OwnTable
 export class OwnTable<K, V> extends KeyedTable<K> implements Table {
   readonly usesReserve: Table["usesReserve"];
   readonly kept: Table["kept"];
+  private readonly decodeOnce: (entry: EncodedRow) => OwnRow<K, V> | undefined;
 
   constructor(private readonly declaration: OwnTableDeclaration<K, V>) {
     super(declaration);
     this.usesReserve = declaration.usesReserve;
     this.kept = declaration.kept;
+
+    const cachePer = declaration.isKeptEncoded ? brieflyPer : oncePer;
+    this.decodeOnce = cachePer((entry: EncodedRow) => this.decode(entry));
   }
 
   /** The row in an entry. Undefined if it is deleted, invalid or of another table. */
-  read(entry: Pick<Entry, "origin" | "key" | "value">): OwnRow<K, V> | undefined {
+  read(entry: EncodedRow): OwnRow<K, V> | undefined {
     return this.has(entry.key) ? this.decodeOnce(entry) : undefined;
   }
 
@@ -83,6 +97,11 @@ export class OwnTable<K, V> extends KeyedTable<K> implements Table {
       if (row !== undefined) rows.push(row);
     }
     return rows;
+  }
+
+  /** One Pi's entries of this table, without decoding them. Some may be deleted or invalid. */
+  entriesIn(state: OriginState | undefined): HeldEntry[] {
+    return [...(state?.keys.of(this.name) ?? [])].flatMap((key) => state?.held.get(key) ?? []);
   }
 
   /** The rows of all Pis, in no particular order. */
@@ -117,16 +136,11 @@ export class OwnTable<K, V> extends KeyedTable<K> implements Table {
   }
 
   isRoutine(entry: Entry): boolean {
-    const { isRoutine } = this.declaration;
-    const row = isRoutine && this.read(entry);
-    return isRoutine !== undefined && (row === undefined || isRoutine(row.value));
+    return this.passes(this.declaration.isRoutine, entry);
   }
 
   isSavedSeldom(entry: Entry): boolean {
-    const { isSavedSeldom } = this.declaration;
-    if (isSavedSeldom === undefined) return false;
-    const row = this.read(entry);
-    return row === undefined || isSavedSeldom(row.value);
+    return this.passes(this.declaration.isSavedSeldom, entry);
   }
 
   carryOver(encoded: Uint8Array): Uint8Array | undefined {
@@ -157,14 +171,21 @@ export class OwnTable<K, V> extends KeyedTable<K> implements Table {
     );
   }
 
-  private readonly decodeOnce = oncePer(
-    (entry: Pick<Entry, "origin" | "key" | "value">): OwnRow<K, V> | undefined => {
-      const key = this.keyOf(entry.key);
-      const stored = entry.value && this.declaration.record.decode(entry.value);
-      if (key === undefined || !stored?.ok) return undefined;
-      return { origin: entry.origin, key, value: stored.value };
-    },
-  );
+  /** Deleted and invalid entries pass every test that the table declares. */
+  private passes(test: ValueTest<V> | undefined, entry: Entry): boolean {
+    if (typeof test !== "function") return test === true;
+
+    const row = this.read(entry);
+    return row === undefined || test(row.value);
+  }
+
+  private decode(entry: EncodedRow): OwnRow<K, V> | undefined {
+    const key = this.keyOf(entry.key);
+    const stored = entry.value && this.declaration.record.decode(entry.value);
+    if (key === undefined || !stored?.ok) return undefined;
+
+    return { origin: entry.origin, key, value: stored.value };
+  }
 }
 
 /** The field of a record that holds the id of a node, as its 32 bytes. */

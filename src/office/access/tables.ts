@@ -149,7 +149,7 @@ export const auditTable = ownTable({
     value: optional(text(5, AUDIT_VALUE_BYTES_MAX)),
     before: optional(text(6, AUDIT_VALUE_BYTES_MAX)),
   }),
-  isRoutine: () => true,
+  isRoutine: true,
 });
 
 export const ACCESS_TABLES = [

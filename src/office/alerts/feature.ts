@@ -2,7 +2,8 @@
 // show it, and none of them decides for itself what is wrong.
 //
 // It writes no table. Each feature lists its own problems (`Feature.problems`), and every Pi
-// computes them alike. When a Pi dies, that is a problem, and its others are unknown.
+// computes them alike. When a Pi dies, that is a problem, and its others are unknown. The problems
+// of rooms are only found for a reader, because that means computing the rooms.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
@@ -19,11 +20,16 @@ import { devicesFeature } from "../devices/feature.ts";
 import { brokerUsers } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeName } from "../nodes/nodes.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { equipmentByRoom } from "../rooms/targets/equipment.ts";
+import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+import { roomProblems } from "../thermostats/room-problems.ts";
 import { withNames } from "./figure-names.ts";
 import { Hiccups } from "./hiccups.ts";
 import * as schemas from "./schemas.ts";
-import { type SubjectState, subjectStates } from "./subjects.ts";
+import { type SubjectState, subjectState } from "./subjects.ts";
 
 /** Problems are timed also while nobody asks, so that the first reader gets those that last. */
 const LOOK_MS = 8 * SECOND_MS;
@@ -69,9 +75,27 @@ export class Alerts implements Service {
 
   /** All problems except hiccups, the worst first. */
   list(): readonly Problem[] {
-    return inOrder(withKnownCauses(inOrder(this.look()))).map((one) =>
-      withNames(one, this.context),
-    );
+    return this.listWith(this.context.use(roomsFeature).list());
+  }
+
+  /** The same, but only with the rooms that have a thermostat. Others have nothing to announce. */
+  listToAnnounce(): readonly Problem[] {
+    const { use, replica } = this.context;
+    return this.listWith(use(roomsFeature).only(equipmentByRoom(replica).keys()));
+  }
+
+  /** The same without the problems of rooms. This computes no room. */
+  listWithoutRooms(): readonly Problem[] {
+    return this.listWith([]);
+  }
+
+  private listWith(rooms: readonly RoomView[]): readonly Problem[] {
+    const { context, hiccups } = this;
+    const listed = this.look();
+    const found = roomProblems(context.use(thermostatsFeature), rooms);
+    const all = [...listed, ...hiccups.lastingInRooms(found, listed, context.clock.monotonicMs())];
+
+    return inOrder(withKnownCauses(inOrder(all))).map((one) => withNames(one, context));
   }
 
   private look(): readonly Problem[] {
@@ -102,8 +126,9 @@ export class Alerts implements Service {
     return this.list();
   }
 
-  subjects(): readonly SubjectState[] {
-    return subjectStates(this.context);
+  /** The subject of a problem that has left the list. Undefined if it has been removed. */
+  subject(kind: string, id: string): SubjectState | undefined {
+    return subjectState(this.context, kind, id);
   }
 
   metrics(): readonly Metric[] {

@@ -13,7 +13,7 @@ export function withNames(problem: Problem, { replica, use }: FeatureContext): P
   const { room, device } = problem.figures;
   if (room === undefined && device === undefined) return problem;
 
-  const rooms = room === undefined ? [] : use(roomsFeature).list();
+  const rooms = room === undefined ? [] : use(roomsFeature).known();
   const roomName = rooms.find((one) => one.room === room)?.name;
   const deviceName = officeDevices(replica).get(deviceOfSensor(String(device ?? "")))?.name;
   const figures = {

@@ -5,6 +5,7 @@ import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import { HICCUP_MS, rulesOf } from "#base/problems/problem-types";
 import { type Millis, SECOND_MS } from "#base/time/time";
+import type { RoomProblem } from "../thermostats/room-problems.ts";
 
 /** A shorter gap does not end a problem: a Pi that takes a dead plug over has to try it first. */
 const GAP_MS = 25 * SECOND_MS;
@@ -12,7 +13,11 @@ const GAP_MS = 25 * SECOND_MS;
 /** Times the problems that may be hiccups. All times are monotonic. */
 export class Hiccups {
   private readonly runs = new Map<string, { lastedMs: Millis; seenMs: Millis }>();
+  /** When each problem of a room was last listed. */
+  private readonly listedInRooms = new Map<string, Millis>();
   private lookedMs: Millis = -Infinity;
+  /** Since when this Pi has been running without being frozen. */
+  private awakeSinceMs: Millis = -Infinity;
   private settingsChangedMs: Millis = -Infinity;
 
   /** A connection that fails just after this is probably set wrongly, and somebody waits for it. */
@@ -27,12 +32,35 @@ export class Hiccups {
     }
 
     const due = new Set(found.filter((one) => this.note(one, nowMs)).map(({ id }) => id));
+    if (nowMs - this.lookedMs > GAP_MS) this.awakeSinceMs = nowMs;
     this.lookedMs = nowMs;
 
-    // A room's old values appear together with the Pi or device that explains them.
-    return found.filter(
-      ({ id, subject, cause }) => due.has(id) || (subject.kind === "room" && due.has(cause)),
-    );
+    return found.filter(({ id }) => due.has(id));
+  }
+
+  /**
+   * Returns the problems of rooms to list. They say themselves how long they have lasted, so this
+   * needs no regular calls. `listed` is the result of `lasting` for the same moment.
+   */
+  lastingInRooms(
+    found: readonly RoomProblem[],
+    listed: readonly Problem[],
+    nowMs: Millis,
+  ): readonly Problem[] {
+    const { listedInRooms } = this;
+    for (const [id, listedMs] of listedInRooms) {
+      if (nowMs - listedMs > GAP_MS) listedInRooms.delete(id);
+    }
+
+    const causes = new Set(listed.map(({ id }) => id));
+    return found.flatMap(({ problem, sinceMs }) => {
+      const hasLasted = nowMs - Math.max(sinceMs, this.awakeSinceMs) >= HICCUP_MS;
+      if (hasLasted || listedInRooms.has(problem.id)) listedInRooms.set(problem.id, nowMs);
+
+      // A room's stale values appear together with the Pi or device that explains them.
+      const isDue = listedInRooms.has(problem.id) || causes.has(problem.cause);
+      return isDue || !rulesOf(problem.type).mayBeHiccup ? problem : [];
+    });
   }
 
   /** Adds the time since the last look, and returns whether to list the problem. */

@@ -3,11 +3,11 @@
 
 import type { ProblemSubject } from "#base/problems/problem";
 import { THE_OFFICE } from "#base/problems/problem";
-import { nameOfRoomKey } from "#base/text/room-name";
+import { SUBJECT_KINDS, type SubjectKind } from "#base/problems/problem-types";
 import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
+import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceDocuments, deviceSubject } from "../devices/status.ts";
 import { networkFeature } from "../network/feature.ts";
 import { hostSubject } from "../network/problems.ts";
@@ -21,58 +21,76 @@ export interface SubjectState {
   canTell(type: string): boolean;
 }
 
-/** Everything that can have a problem. */
-export function subjectStates(context: FeatureContext): readonly SubjectState[] {
-  const { use } = context;
-  const nodes = use(nodesFeature);
-  const office = { subject: THE_OFFICE, room: "", canTell: () => !nodes.isInSmallerPart() };
+type Finder = (context: FeatureContext, id: string) => SubjectState | undefined;
 
-  const pis = nodes.list().map(
-    ({ id, name, room, state }): SubjectState => ({
-      subject: { kind: "pi", id, name },
-      room,
-      canTell: () => state === "alive",
-    }),
-  );
+const FINDERS: Readonly<Record<SubjectKind, Finder>> = {
+  office: officeState,
+  pi: piState,
+  host: hostState,
+  device: deviceState,
+  room: roomState,
+  calendar: calendarState,
+};
 
-  const watched = use(networkFeature).watched();
-  const hosts = watched.map((host) => ({
-    subject: hostSubject(host, context),
-    room: "",
-    canTell: () => host.state === "here",
-  }));
-
-  return [office, ...pis, ...hosts, ...deviceStates(context), ...roomStates(context)];
+/** The state of one subject. Undefined if the office has no such subject. It computes no room. */
+export function subjectState(
+  context: FeatureContext,
+  kind: string,
+  id: string,
+): SubjectState | undefined {
+  const known = SUBJECT_KINDS.find((one) => one === kind);
+  return known && FINDERS[known](context, id);
 }
 
-function deviceStates({ use }: FeatureContext): readonly SubjectState[] {
-  const readings = use(roomsFeature).readings();
-  const fresh = readings.filter(({ stale }) => !stale);
-  const heard = new Set(fresh.map(({ sensorKey }) => deviceOfSensor(sensorKey)));
-
-  return deviceDocuments(use(devicesFeature)).map((device) => {
-    const { id, room, role, state, battery } = device;
-    // After a restart, a Pi takes a while to notice that a sensor is still silent.
-    const isHeard = (type: string) =>
-      type === "battery-low" ? battery !== undefined : role === "output" || heard.has(id);
-    const canTell = (type: string) => state === "ok" && isHeard(type);
-    return { subject: deviceSubject(device), room, canTell };
-  });
+function officeState({ use }: FeatureContext): SubjectState {
+  return { subject: THE_OFFICE, room: "", canTell: () => !use(nodesFeature).isInSmallerPart() };
 }
 
-/** The rooms and their calendars. */
-function roomStates({ use }: FeatureContext): readonly SubjectState[] {
-  const rooms = use(roomsFeature).list();
-  const names = new Map(rooms.map(({ room, name }) => [room, name]));
-  const stateOf = (kind: "room" | "calendar", room: string): SubjectState => ({
-    subject: { kind, id: room, name: names.get(room) ?? nameOfRoomKey(room) },
-    room,
-    canTell: () => true,
-  });
+function piState({ use }: FeatureContext, id: string): SubjectState | undefined {
+  const pis = use(nodesFeature).list();
+  const pi = pis.find((one) => one.id === id);
+  if (pi === undefined) return undefined;
 
-  const calendars = use(calendarsFeature).list();
-  return [
-    ...rooms.map(({ room }) => stateOf("room", room)),
-    ...calendars.map(({ room }) => stateOf("calendar", room)),
-  ];
+  const { name, room, state } = pi;
+  return { subject: { kind: "pi", id, name }, room, canTell: () => state === "alive" };
+}
+
+function hostState(context: FeatureContext, id: string): SubjectState | undefined {
+  const watched = context.use(networkFeature).watched();
+  const host = watched.find((one) => hostSubject(one, context).id === id);
+  if (host === undefined) return undefined;
+
+  return { subject: hostSubject(host, context), room: "", canTell: () => host.state === "here" };
+}
+
+function deviceState({ use, replica }: FeatureContext, id: string): SubjectState | undefined {
+  const device = officeDevices(replica).get(id);
+  const [document] = device ? deviceDocuments(use(devicesFeature), [device]) : [];
+  if (document === undefined) return undefined;
+
+  const { room, role, state, battery } = document;
+  // After a restart, a Pi takes a while to notice that a sensor is still silent.
+  const isHeard = (type: string) => {
+    if (type === "battery-low") return battery !== undefined;
+    if (role === "output") return true;
+
+    const readings = use(roomsFeature).readingsOf(id);
+    return readings.some(({ stale }) => !stale);
+  };
+  const canTell = (type: string) => state === "ok" && isHeard(type);
+  return { subject: deviceSubject(document), room, canTell };
+}
+
+function roomState({ use }: FeatureContext, id: string): SubjectState | undefined {
+  const rooms = use(roomsFeature);
+  if (!rooms.known().some(({ room }) => room === id)) return undefined;
+
+  return { subject: { kind: "room", id, name: rooms.nameOf(id) }, room: id, canTell: () => true };
+}
+
+function calendarState({ use, replica }: FeatureContext, id: string): SubjectState | undefined {
+  if (!use(calendarsFeature).fetcher.calendars(replica).has(id)) return undefined;
+
+  const name = use(roomsFeature).nameOf(id);
+  return { subject: { kind: "calendar", id, name }, room: id, canTell: () => true };
 }

@@ -13,6 +13,7 @@ import { controlFeature } from "../control/feature.ts";
 import { historyFeature } from "../history/feature.ts";
 import { networkFeature } from "../network/feature.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { urgentlyChangedRooms } from "../overview/changed-rooms.ts";
 import { overviewFeature } from "../overview/feature.ts";
 import { peopleFeature } from "../people/feature.ts";
 import { reportFeature } from "../report/feature.ts";
@@ -29,14 +30,20 @@ export const askFeature: Feature<AskServices> = {
   tag: "Questions",
   schemas,
   operations: askOperations,
-  create({ replica, use, subscribe }) {
+  create(context) {
+    const { replica, use, subscribe } = context;
     const nodes = use(nodesFeature);
     const network = use(networkFeature);
     const people = use(peopleFeature);
     const rooms = use(roomsFeature);
     const office: AskServices["office"] = {
-      rooms: () => use(overviewFeature).rooms.list(),
-      readings: () => rooms.readings().filter(({ kind }) => isRoomKind(kind)),
+      rooms: (keys) => use(overviewFeature).rooms.list(keys),
+      knownRooms: () => rooms.known(),
+      readings: (keys) => {
+        const all = keys ? [...keys].flatMap((key) => rooms.readingsIn(key)) : rooms.readings();
+        return all.filter(({ kind }) => isRoomKind(kind));
+      },
+      changedRooms: (entries) => urgentlyChangedRooms(context, entries),
       nodes: () => nodes.list(),
       problems: () => use(alertsFeature).list(),
       network: () => network.list(),

@@ -8,7 +8,6 @@
 import * as v from "valibot";
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
-import { nameOfRoomKey } from "#base/text/room-name";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { timeOnDay } from "#base/time/week";
 import type { Feature, FeatureContext } from "#feature/feature";
@@ -118,7 +117,7 @@ export class Calendars {
     if (rooms.length === 0) return [];
     const nowMs = use(nodesFeature).time.nowMs();
     const { titles } = use(settingsFeature).now.calendars;
-    const views = use(roomsFeature).list();
+    const views = use(roomsFeature).only(rooms);
     const occupancies = new Map(views.map(({ room, occupancy }) => [room, occupancy]));
     return rooms.map((room) => {
       const row = this.fetcher.rowOf(room)?.value;
@@ -145,14 +144,8 @@ export class Calendars {
       const reason = this.fetcher.rowOf(room)?.value.problem;
       if (!reason) return [];
 
-      const view = use(roomsFeature)
-        .list()
-        .find((one) => one.room === room);
-      const subject = {
-        kind: "calendar",
-        id: room,
-        name: view?.name ?? nameOfRoomKey(room),
-      } as const;
+      const name = use(roomsFeature).nameOf(room);
+      const subject = { kind: "calendar", id: room, name } as const;
       return problemOf(fault("calendar-failing", { reason }), { subject, room });
     });
   }

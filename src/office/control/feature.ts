@@ -18,13 +18,13 @@ import { permission } from "#feature/permission";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
-import { roomsFeature } from "../rooms/feature.ts";
 import { mayUseRoom } from "../rooms/permissions.ts";
+import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { needsCooling } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import { Advice } from "./advice.ts";
+import { Advice } from "./advice/advice.ts";
 import { type Control, controlOperations } from "./operations.ts";
 import { outputDocument, outputProblems } from "./output-views.ts";
 import { Outputs } from "./outputs.ts";
@@ -60,19 +60,12 @@ export const controlFeature: Feature<Control> = {
   },
   problems: ({ outputs }, { use }) => outputProblems(outputs.all(), use(devicesFeature)),
   create(context) {
-    const { mesh, clock, use } = context;
+    const { use } = context;
     const settings = use(settingsFeature);
-    const rooms = use(roomsFeature);
     const thermostats = use(thermostatsFeature);
-    const devices = use(devicesFeature);
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
-    const advice = new Advice(
-      () => settings.now.advice,
-      clock,
-      timeIn,
-      (room) => needsCooling(thermostats, room),
-    );
-    context.run({ start: () => advice.follow(mesh, devices, rooms) });
+    const isTooWarm = (room: RoomView) => needsCooling(thermostats, room);
+    const advice = context.run(new Advice(context, timeIn, isTooWarm));
     context.run({ faults: () => ruleFaults(settings.now.advice, context) });
     context.run(new ServedOutputs(context));
     return { outputs: new Outputs(context), advice };

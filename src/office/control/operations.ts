@@ -9,7 +9,7 @@ import { knownRoom } from "../rooms/room-of-request.ts";
 import { possibleTarget } from "../rooms/shared/target-value.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
-import type { Advice } from "./advice.ts";
+import type { Advice } from "./advice/advice.ts";
 import { switchChange } from "./changes.ts";
 import { conditionOf } from "./decide.ts";
 import type { OutputView } from "./output-views.ts";
@@ -153,8 +153,8 @@ function named({ params, context }: OutputCall): [room: string, output: string] 
 
 /** Makes documents of outputs, with the values that their rooms have now. */
 function documentsIn({ use }: FeatureContext): (view: OutputView) => OutputDocument {
-  const rooms = use(roomsFeature).list();
-  return (view) => outputDocument(withCurrentValue(view, rooms));
+  const rooms = use(roomsFeature);
+  return (view) => outputDocument(withCurrentValue(view, rooms.only([view.room])));
 }
 
 /** Waits a moment until an output is ready. It says so if its Pi has not heard the last request. */

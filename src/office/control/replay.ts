@@ -42,7 +42,7 @@ export async function replay(
   const policy: OutputPolicy = { ...UNBOUNDED, ...tried };
   const kind = tried.thermostat ? "temperature" : tried.rules[0]?.kind;
   const rooms = use(roomsFeature);
-  const targets = rooms.list().find((one) => one.room === room)?.targets ?? [];
+  const targets = rooms.get(room)?.targets ?? [];
   const { halfLifeMs } = use(settingsFeature).now.occupancy;
   const week = use(thermostatsFeature).weekOf(room);
   const needsHour = tried.rules.some(needsTime);

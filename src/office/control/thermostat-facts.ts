@@ -147,7 +147,7 @@ export function sharingFault(
 ): Fault | undefined {
   if (for_rooms === undefined) return undefined;
   if (kind !== "heating" && kind !== "cooling") return fault("sharing-impossible");
-  const rooms = use(roomsFeature).list();
+  const rooms = use(roomsFeature).known();
   const unknown = for_rooms.find((key) => !rooms.some(({ room }) => room === key));
   return unknown === undefined ? undefined : fault("shared-room-unknown", { room: unknown });
 }

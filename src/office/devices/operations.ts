@@ -91,12 +91,12 @@ export function knownDevice(replica: Replica, id: string): Device {
 
 /** The state of one device. Throws `Refused` with 404 if there is none. */
 export function deviceDetails(devices: Devices, id: string, caller: Caller): DeviceDetailsDocument {
-  const { settings } = knownDevice(devices.context.replica, id);
-  const document = deviceDocuments(devices).find((one) => one.id === id);
+  const device = knownDevice(devices.context.replica, id);
+  const [document] = deviceDocuments(devices, [device]);
   if (document === undefined) throw new Refused(404, NO_SUCH_DEVICE);
 
   // An address in the settings is enough to switch a device.
-  return meets(caller, "admin") ? { ...document, settings } : document;
+  return meets(caller, "admin") ? { ...document, settings: device.settings } : document;
 }
 
 /** The ETag of a device covers its settings, but not its state. Only administrators get one. */

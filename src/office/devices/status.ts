@@ -7,6 +7,7 @@ import { problemSentence } from "#base/problems/sentence";
 import { isKind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
@@ -26,14 +27,25 @@ import { pinWarning } from "./pins.ts";
 import type { DeviceDocument } from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
 import { isSignal } from "./shared/signal.ts";
-import { heardTable, passwordTable } from "./tables.ts";
+import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
 /** In percent. A coin cell then lasts some more weeks. */
 const BATTERY_LOW = 15;
 
-export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
+/** The ids of the devices for which some Pi reports a fault or a low battery. */
+const reportedDevices = ofTables([deviceProblemTable, heardTable], (replica) => {
+  const weak = heardTable.rows(replica).filter(({ value }) => batteryFault(value.battery));
+  return new Set([...deviceProblemTable.rows(replica), ...weak].map(({ key }) => key));
+});
+
+/** The documents of `some` devices, by default of all. */
+export function deviceDocuments(
+  devices: Devices,
+  some = allDevices(devices),
+): readonly DeviceDocument[] {
   const { replica } = devices.context;
-  return deviceStates(devices).map(({ device, room, server, failure, found, reception }) => {
+  const states = deviceStates(devices, some);
+  return states.map(({ device, room, server, failure, found, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
     const warning = pinWarning(device);
     return {
@@ -56,9 +68,14 @@ export function deviceDocuments(devices: Devices): readonly DeviceDocument[] {
 
 /** The problems of all devices. Those of an offline Pi have none: that Pi has. */
 export function deviceProblems(devices: Devices): readonly Problem[] {
-  const states = deviceStates(devices);
-  const troubled = states.filter(({ found }) => found !== undefined);
+  const { replica } = devices.context;
+  const reported = reportedDevices(replica);
+  const suspects = allDevices(devices).filter(
+    ({ id, pi }) => reported.has(id) || replica.isRetired(pi),
+  );
+  const troubled = deviceStates(devices, suspects).filter(({ found }) => found !== undefined);
   if (troubled.length === 0) return [];
+
   const pis = new Map(
     devices.context
       .use(nodesFeature)
@@ -66,7 +83,8 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
       .map((pi) => [pi.id, pi]),
   );
 
-  const isBrokerUsed = brokerUsers(devices, states).length > 0;
+  const lacksBroker = troubled.some(({ found }) => found?.type === "device-without-broker");
+  const isBrokerUsed = lacksBroker && brokerUsers(devices).length > 0;
 
   return troubled.flatMap(({ device, room, server, failure, found }) => {
     if (found === undefined) return [];
@@ -85,7 +103,8 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
 }
 
 /** The Pis that reach the broker, as their devices show. A Pi may be named several times. */
-export function brokerUsers(devices: Devices, states = deviceStates(devices)): readonly NodeId[] {
+export function brokerUsers(devices: Devices): readonly NodeId[] {
+  const states = deviceStates(devices, allDevices(devices));
   const cutOff = states.filter(({ found }) => found && isOfType(found, "device-without-broker"));
   const cutOffPis = new Set(cutOff.map(({ server }) => server));
 
@@ -99,12 +118,16 @@ export function deviceSubject({ id, name }: Pick<Device, "id" | "name">): Proble
   return { kind: "device", id, name };
 }
 
+function allDevices({ context }: Devices): readonly Device[] {
+  return [...officeDevices(context.replica).values()];
+}
+
 /** A `failure` keeps a device from working. `found` is that, or else a low battery. */
-function deviceStates(devices: Devices) {
+function deviceStates(devices: Devices, some: readonly Device[]) {
   const { replica, self, clock } = devices.context;
   const working = devices.workingPis();
   const offline = offlineNodes(replica, self, clock.monotonicMs());
-  return [...officeDevices(replica).values()].map((device) => {
+  return some.map((device) => {
     const { id, pi, room = nodeRoom(replica, pi) } = device;
     const listed = reportingPis(device, working, replica);
     const pis = listeningPis(device, listed, offline, replica).filter(

@@ -1,4 +1,4 @@
-import { oncePer } from "#base/once-per";
+import { brieflyPer } from "#base/once-per";
 import { isKind, isPlausible, type Kind } from "#base/readings/kind";
 import { isName, type Reading } from "#base/readings/reading";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -18,7 +18,7 @@ export type StoredReading = SampleRecord["readings"][number] & {
   readonly everyMs: Millis;
 };
 
-/** The valid readings of one sensor in an entry. The same object until the entry changes. */
+/** The valid readings of one sensor in an entry. */
 export interface StoredSample {
   readonly sensor: string;
   readonly readings: readonly StoredReading[];
@@ -46,18 +46,20 @@ export function hasReadings(key: string): boolean {
   return sampleTable.has(key) || sharedSamplesTable.has(key);
 }
 
-/** The entries of a Pi that have readings. */
+/** The entries of a Pi that can have readings. This decodes none of them. */
 export function sampleRows(pi: OriginState | undefined): readonly HeldEntry[] {
-  return [...sampleTable.rowsIn(pi), ...sharedSamplesTable.rowsIn(pi)];
+  return [...sampleTable.entriesIn(pi), ...sharedSamplesTable.entriesIn(pi)];
 }
 
 export function readingsIn(entry: Entry): readonly StoredReading[] {
   return hasReadings(entry.key) ? allReadings(entry) : NONE;
 }
 
-const allReadings = oncePer((entry: Entry) => samplesIn(entry).flatMap(({ readings }) => readings));
+const allReadings = brieflyPer((entry: Entry) =>
+  samplesIn(entry).flatMap(({ readings }) => readings),
+);
 
-export const samplesIn = oncePer((entry: Entry): readonly StoredSample[] => {
+export const samplesIn = brieflyPer((entry: Entry): readonly StoredSample[] => {
   const row = sampleTable.read(entry);
   if (row !== undefined) return [validSample(row.key, row.value)];
   const { samples = [] } = sharedSamplesTable.read(entry)?.value ?? {};

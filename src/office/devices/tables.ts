@@ -85,6 +85,7 @@ export const sampleTable = ownTable({
   lists: ["rooms"],
   isRoutine: ({ readings }) => readings.every(({ kind }) => !isKind(kind) || isSlowKind(kind)),
   isSavedSeldom: ({ readings }) => !readings.some(isChangeOfContact),
+  isKeptEncoded: true,
 });
 
 /** The slow values of this many sensors fit into one entry, whatever they measure. */
@@ -99,8 +100,9 @@ export const sharedSamplesTable = ownTable({
   afterRestart: ({ samples }) => ({ samples: samples.map(restored) }),
   aged: ({ samples }, moreMs) => ({ samples: samples.map((one) => aged(one, moreMs)) }),
   lists: ["rooms"],
-  isRoutine: () => true,
-  isSavedSeldom: () => true,
+  isRoutine: true,
+  isSavedSeldom: true,
+  isKeptEncoded: true,
 });
 
 const idKey = textKey((id) => DEVICE_ID_PATTERN.test(id));
@@ -237,8 +239,8 @@ export const heardTable = ownTable({
     choices: many(nested(3, choiceRecord), CHOICES_MAX.kinds),
   }),
   lists,
-  isRoutine: () => true,
-  isSavedSeldom: () => true,
+  isRoutine: true,
+  isSavedSeldom: true,
 });
 
 export const DEVICE_TABLES = [

@@ -83,7 +83,7 @@ export const historyOperations: readonly Operation<History>[] = [
       const rooms = context.use(roomsFeature);
       const isCsv = /(^|,)\s*text\/csv\b/.test(caller.accepts);
       if (query.room === undefined && query.device === undefined) {
-        const present = new Map(rooms.list().map(({ room, name }) => [room, name]));
+        const present = new Map(rooms.known().map(({ room, name }) => [room, name]));
         const names = new Map(
           history.roomsWith(query.kind).map((key) => [key, present.get(key) ?? nameOfRoomKey(key)]),
         );
@@ -93,7 +93,7 @@ export const historyOperations: readonly Operation<History>[] = [
 
       const wanted = chartOf(query, context.clock.wallMs());
       // A room without sensors may still have a history, and so may a removed device.
-      const room = query.room && (findRoom(query.room, rooms.list()) ?? query.room);
+      const room = query.room && (findRoom(query.room, rooms.known()) ?? query.room);
       const view = await history.chart({ ...wanted, room });
       if (view.points.length === 0) {
         const { device = "" } = query;

@@ -56,7 +56,7 @@ export const hostTable = ownTable({
   // Without a battery clock, a Pi can't tell a restart from a weekend without power.
   afterRestart: (host) => ({ ...host, state: "unchecked" as const }),
   lists,
-  isSavedSeldom: () => true,
+  isSavedSeldom: true,
 });
 
 /** A cable and Wi-Fi can lead to the same subnet. */
@@ -141,7 +141,7 @@ export const firstSeenTable = ownTable({
   key: wordKey(SIGHTING_GROUPS),
   record: record({ sightings: many(nested(1, sightingRecord), SIGHTINGS_MAX) }),
   lists: ["network"],
-  isSavedSeldom: () => true,
+  isSavedSeldom: true,
 });
 
 export const NETWORK_TABLES = [

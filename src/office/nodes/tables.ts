@@ -66,8 +66,8 @@ export const aliveTable = ownTable({
   record: record({ uptimeMs: uint(1) }),
   afterRestart: () => undefined,
   lists,
-  isRoutine: () => true,
-  isSavedSeldom: () => true,
+  isRoutine: true,
+  isSavedSeldom: true,
 });
 
 export const FAULTS_MAX = 8;

@@ -84,7 +84,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
 
 /** The fields of a room that people can change. Its readings are not part of its ETag. */
 function settingsOf(text: string, rooms: RoomOverview): object | undefined {
-  const key = findRoom(text, rooms.list());
-  const view = rooms.list().find(({ room }) => room === key);
+  const key = findRoom(text, rooms.known());
+  const view = rooms.known().find(({ room }) => room === key);
   return view && [view.name, view.floor, view.building, view.bookable];
 }

@@ -3,7 +3,7 @@ import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import type { FullRoomView, LaterRoomFacts, RoomView } from "../rooms/views.ts";
+import type { FullRoomView, KnownRoom, LaterRoomFacts, RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
@@ -29,11 +29,23 @@ export class RoomOverview {
 
   constructor(private readonly context: FeatureContext) {}
 
-  /** All known rooms, sorted by their keys. */
-  list(): readonly FullRoomView[] {
-    const rooms = this.context.use(roomsFeature).list();
-    const factsOf = factsIn(this.context, rooms);
-    return rooms.map((room) => this.complete(room, factsOf(room)));
+  /** See `Rooms.known`. */
+  known(): readonly KnownRoom[] {
+    return this.context.use(roomsFeature).known();
+  }
+
+  /** All known rooms, or only those with these keys, sorted by key. */
+  list(keys?: Iterable<string>): readonly FullRoomView[] {
+    const rooms = this.context.use(roomsFeature);
+    const views = keys === undefined ? rooms.list() : rooms.only(keys);
+
+    const factsOf = factsIn(this.context, views);
+    return views.map((view) => this.complete(view, factsOf(view)));
+  }
+
+  /** One room. Undefined if the office doesn't know it. */
+  get(room: string): FullRoomView | undefined {
+    return this.list([room])[0];
   }
 
   private complete(room: RoomView, facts: LaterRoomFacts): FullRoomView {

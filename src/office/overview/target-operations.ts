@@ -44,7 +44,7 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
     run: async ({ params: { room: text, kind }, query, body, caller, context }, { rooms }) => {
       const { targets } = context.use(roomsFeature);
       const mayCreate = query.create === "yes" && caller.role === "admin";
-      const isNew = mayCreate && findRoom(text, rooms.list()) === undefined;
+      const isNew = mayCreate && findRoom(text, rooms.known()) === undefined;
       const room = isNew ? roomKey(text) : knownRoom(text, rooms);
       const value = orRefuse(targetValue(kind, body.value));
       // People press the dashboard's buttons several times, but a command is a step of its own.
@@ -79,8 +79,7 @@ function oneTarget(
   const target = targets.get(room, kind);
   if (target === undefined) throw new Refused(404, `${room} has no target for ${kind}`);
   const { preset: _, ...document } = target;
-  const view = rooms.list().find((one) => one.room === room);
-  if (isFollowed(view, kind)) return document;
+  if (isFollowed(rooms.get(room), kind)) return document;
 
   const missing = kind === "temperature" ? "heating, cooling or a rule" : "a rule";
   return { ...document, warning: `nothing in ${room} follows this target: add ${missing}` };

@@ -12,7 +12,7 @@ import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { roomTable } from "../rooms/tables.ts";
-import type { RoomView } from "../rooms/views.ts";
+import type { KnownRoom } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { DayCache } from "./day-cache.ts";
 import { findingsOf } from "./findings.ts";
@@ -44,7 +44,7 @@ const EXPECTED: Partial<Record<Kind, number>> = {
 const EMPTY_DAY: RoomDay = { runs: [], wh: [], temperatures: [] };
 
 /** A room under its present name and floor, with the `KNOWN` flags that it should have had. */
-type Room = Pick<RoomView, "room" | "name" | "floor" | "building"> & { expected: number };
+type Room = Pick<KnownRoom, "room" | "name" | "floor" | "building"> & { expected: number };
 
 /** The part of a span that lies in one local day, and the end of that day. */
 interface LocalDay {
@@ -76,7 +76,7 @@ export class ReportJob {
     if (!period || period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
       throw new Refused(400, `send a week or month that has begun in the last ${REPORT_DAYS} days`);
     }
-    const all = context.use(roomsFeature).list();
+    const all = context.use(roomsFeature).known();
     if (floor !== undefined && !all.some((room) => room.floor === floor)) {
       throw new Refused(404, "no room is on this floor: use a floor from the list of rooms");
     }
@@ -107,7 +107,7 @@ export class ReportJob {
   }
 
   private async count(
-    present: readonly RoomView[],
+    present: readonly KnownRoom[],
     floor: string | undefined,
     { fromMs, untilMs, knownMs }: Record<"fromMs" | "untilMs" | "knownMs", Millis>,
   ): Promise<void> {

@@ -34,7 +34,7 @@ export const termsTable = ownTable({
   name: "report-terms",
   key: textKey((key) => key !== ""),
   record: record({ changes: many(nested(1, change), CHANGES_MAX) }),
-  isRoutine: () => true,
+  isRoutine: true,
   kept: keptChanges,
 });
 

@@ -16,7 +16,6 @@ import { silentNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
-import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { limitsIn } from "../thermostats/comfort.ts";
@@ -86,8 +85,8 @@ export class Terms {
     const fromMs = Math.floor(use(nodesFeature).time.nowMs());
     if (fromMs < CLOCK_SET_S * SECOND_MS) return;
 
-    const views = new Map(this.views().map((view) => [view.room, view]));
-    this.nextMs = clock.monotonicMs() + Math.min(MINUTE_MS, views.size * PAUSE_MS_PER_ROOM);
+    const known = this.knownRooms();
+    this.nextMs = clock.monotonicMs() + Math.min(MINUTE_MS, known.size * PAUSE_MS_PER_ROOM);
     const wanted: (readonly [Term, string])[] = [];
     for (const term of ["week", "half-life", "limits"] as const) wanted.push([term, OFFICE]);
     // A room without any history has nothing to report, and anybody can make up such rooms.
@@ -96,11 +95,11 @@ export class Terms {
       .map(({ room }) => room);
     for (const room of new Set([...this.rooms(), ...recorded])) {
       wanted.push(["kinds", room]);
-      if (views.has(room)) wanted.push(["limits", room], ["hours", room], ["sensors", room]);
+      if (known.has(room)) wanted.push(["limits", room], ["hours", room], ["sensors", room]);
     }
 
     const present = wanted.map(([term, room]) => {
-      const json = JSON.stringify(this.present(term, room, views.get(room)));
+      const json = JSON.stringify(this.present(term, room, known));
       return [keyOf(term, room), json] as const;
     });
     noteChanges(context, new Map(present), fromMs);
@@ -141,15 +140,16 @@ export class Terms {
   }
 
   now<T extends Term>(term: T, room: string): TermValue<T> {
-    const view = term === "kinds" ? this.views().find((one) => one.room === room) : undefined;
-    return this.present(term, room, view) as TermValue<T>;
+    const known = term === "kinds" ? this.knownRooms() : new Set<string>();
+    return this.present(term, room, known) as TermValue<T>;
   }
 
-  private views(): readonly RoomView[] {
-    return this.context.use(roomsFeature).list();
+  private knownRooms(): ReadonlySet<string> {
+    const rooms = this.context.use(roomsFeature).known();
+    return new Set(rooms.map(({ room }) => room));
   }
 
-  private present(term: Term, room: string, view: RoomView | undefined): unknown {
+  private present(term: Term, room: string, known: ReadonlySet<string>): unknown {
     const { replica, use } = this.context;
     switch (term) {
       case "week":
@@ -162,8 +162,10 @@ export class Terms {
         const week = use(thermostatsFeature).weekOf(room);
         return week === officeWeek(replica) ? null : week.hours;
       }
-      case "kinds":
-        return view ? SENSED.filter((kind) => view.readings.some((r) => r.kind === kind)) : null;
+      case "kinds": {
+        const measured = use(roomsFeature).kindsIn(room);
+        return known.has(room) ? SENSED.filter((kind) => measured.has(kind)) : null;
+      }
       case "sensors":
         return this.presentSensors(room);
     }

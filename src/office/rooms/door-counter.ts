@@ -37,7 +37,7 @@ export interface DoorCounterParts {
   readonly run: string;
   /** The minute of the day after which counts are reset. Undefined: never. */
   readonly resetMinute: number | undefined;
-  readings(): readonly ReadingView[];
+  readingsIn(room: string): readonly ReadingView[];
 }
 
 interface Door {
@@ -156,8 +156,8 @@ export class DoorCounter implements Service {
   private questionOf(fold: DoorFold, nowMs: Millis): ResetQuestion {
     const { self, replica } = this.context;
     const motions = this.parts
-      .readings()
-      .filter(({ room, kind, stale }) => room === fold.room && kind === "motion" && !stale);
+      .readingsIn(fold.room)
+      .filter(({ kind, stale }) => kind === "motion" && !stale);
     return {
       self,
       fold,

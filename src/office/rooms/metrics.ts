@@ -1,5 +1,5 @@
 import { oncePer } from "#base/once-per";
-import { gauge, type Metric } from "#base/service";
+import { counter, gauge, type Metric } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { ReadingView, TargetView } from "./views.ts";
@@ -44,6 +44,12 @@ export function targetMetric(targets: readonly TargetView[]): Metric {
     value: Number(value),
   }));
   return gauge("watercooler_target", "The target of each room, in its kind's unit.", samples);
+}
+
+/** The work that readers of rooms have caused on this Pi. */
+export function computationsMetric(count: number): Metric {
+  const help = "How often this Pi has computed a room for a reader, an output or an announcement.";
+  return counter("watercooler_room_computations_total", help, count);
 }
 
 /** Prometheus asks again and again for the same readings. */

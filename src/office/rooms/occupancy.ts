@@ -1,4 +1,3 @@
-import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -6,7 +5,7 @@ import { silentNodes } from "../nodes/contact.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { isImageName } from "../nodes/shared/distinct-name.ts";
 import type { RoomRules } from "./chosen-sensors.ts";
-import { type DoorFold, doorFolds } from "./doors.ts";
+import type { DoorFold } from "./doors.ts";
 import { roomReading } from "./rooms.ts";
 import type { OccupancyView, ReadingView } from "./views.ts";
 
@@ -71,32 +70,33 @@ export function pastOccupancy(halfLifeMs: Millis) {
   };
 }
 
-export interface OccupancyOptions {
+interface OccupancyOptions {
+  readonly room: string;
+  /** The count of the room's doors, if it has any. */
+  readonly fold: DoorFold | undefined;
   readonly halfLifeMs: Millis;
   readonly nowMs: Millis;
   readonly rules: RoomRules;
 }
 
-/** The number of people and the likelihood for each room with a motion sensor or a counter. */
-export function occupancies(
+/**
+ * The number of people in a room and the likelihood that it is occupied, from its `readings`.
+ * Undefined if it has neither a motion sensor nor a counter.
+ */
+export function occupancyIn(
   replica: Replica,
   self: NodeId,
   readings: readonly ReadingView[],
-  { halfLifeMs, nowMs, rules }: OccupancyOptions,
-): ReadonlyMap<string, OccupancyView> {
-  const folds = doorFolds(replica, nowMs);
-  const lost = folds.size === 0 ? NO_NODES : lostNodes(replica, self, nowMs);
-  const byRoom = groupBy(readings.filter(detectsPeople), ({ room }) => room);
-  const rooms = new Set([...folds.keys(), ...byRoom.keys()]);
-  return new Map(
-    [...rooms].map((room) => {
-      const reported = byRoom.get(room) ?? [];
-      // A counter of the people in the room that is not at a door, such as a camera.
-      const levels = reported.filter(({ kind, stale }) => kind === "count" && !stale);
-      const level = roomReading(levels, rules(room, "count"));
-      return [room, occupancyOf(reported, folds.get(room), level, lost, halfLifeMs)] as const;
-    }),
-  );
+  { room, fold, halfLifeMs, nowMs, rules }: OccupancyOptions,
+): OccupancyView | undefined {
+  const reported = readings.filter(detectsPeople);
+  if (reported.length === 0 && fold === undefined) return undefined;
+
+  // A counter of the people in the room that is not at a door, such as a camera.
+  const levels = reported.filter(({ kind, stale }) => kind === "count" && !stale);
+  const level = roomReading(levels, rules(room, "count"));
+  const lost = fold === undefined ? NO_NODES : lostNodes(replica, self, nowMs);
+  return occupancyOf(reported, fold, level, lost, halfLifeMs);
 }
 
 function occupancyOf(

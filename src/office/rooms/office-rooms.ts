@@ -1,8 +1,9 @@
 import type { Kind } from "#base/readings/kind";
 import type { Metric, MetricScope, Service } from "#base/service";
+import { nameOfRoomKey } from "#base/text/room-name";
 import type { FeatureContext } from "#feature/feature";
 import { devicesFeature } from "../devices/feature.ts";
-import type { StoredReading } from "../devices/stored-readings.ts";
+import { hasReadings } from "../devices/stored-readings.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import type { Nodes } from "../nodes/office-nodes.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
@@ -10,14 +11,14 @@ import { ReadingPublisher } from "../sensors/reading-publisher.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { roomRules } from "./chosen-sensors.ts";
 import type { OfficeNow } from "./current-rooms.ts";
-import { CurrentRooms, roomsWithReading, singleRooms } from "./current-rooms.ts";
+import { CurrentRooms } from "./current-rooms.ts";
 import { DoorCounter } from "./door-counter.ts";
-import { readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
+import { computationsMetric, readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
 import { RoomDirectory, roomDetails } from "./room-details.ts";
 import type { RoomRule } from "./room-rule.ts";
 import { chosenSensorTable, configuredRoomsTable, roomTable } from "./tables.ts";
 import { Targets } from "./targets/targets.ts";
-import type { ReadingView, RoomView } from "./views.ts";
+import type { KnownRoom, ReadingView, RoomView } from "./views.ts";
 
 /** These decide what rooms are called and which of their sensors count. */
 const ORDER_TABLES = [chosenSensorTable, roomTable, configuredRoomsTable];
@@ -36,8 +37,11 @@ export class Rooms implements Service {
     this.nodes = use(nodesFeature);
     this.current = new CurrentRooms(replica);
     mesh.onEntries((entries) => {
-      for (const { key } of entries) {
+      for (const { origin, key } of entries) {
         if (ORDER_TABLES.some((table) => table.isChangedBy(key))) this.order = undefined;
+
+        const node = hasReadings(key) ? replica.state(origin) : undefined;
+        if (node !== undefined) this.current.index.update(node);
       }
     });
     const { naming } = this.nodes;
@@ -46,7 +50,7 @@ export class Rooms implements Service {
     const doors = new DoorCounter(context, {
       naming,
       run: context.boot,
-      readings: () => this.readings(),
+      readingsIn: (room) => this.readingsIn(room),
       get resetMinute() {
         return use(settingsFeature).now.occupancy.resetMinute;
       },
@@ -55,24 +59,57 @@ export class Rooms implements Service {
     run(new ReadingPublisher(context, use(devicesFeature), use(sensorsFeature).sensors, doors));
   }
 
-  /** All known rooms, sorted by their keys. The feature `overview` has them with all facts. */
+  /** The keys, names and places of all rooms, sorted by key. Prefer this to `list`: it is cheap. */
+  known(): readonly KnownRoom[] {
+    return this.current.known({ targets: this.targets.all(), details: this.orderNow().details });
+  }
+
+  /** The name that people see for a room, also if the office doesn't know that room. */
+  nameOf(room: string): string {
+    return this.orderNow().details.get(room)?.name ?? nameOfRoomKey(room);
+  }
+
+  /** The kinds of which a room has readings. This computes no room. */
+  kindsIn(room: string): ReadonlySet<Kind> {
+    return this.current.kindsIn(room);
+  }
+
+  /**
+   * Computes all rooms, sorted by key. Call it only for a reader who wants all of them, and never
+   * from a timer that runs on every Pi. The feature `overview` adds the facts of later features.
+   */
   list(): readonly RoomView[] {
-    return this.current.views(this.now());
+    return this.viewsOf(this.known());
   }
 
-  /** Only these rooms. That is much less work than all rooms (`singleRooms`). */
+  /** Computes only the rooms with these keys, sorted by key. Unknown keys are left out. */
   only(keys: Iterable<string>): readonly RoomView[] {
-    return singleRooms(this.context.replica, keys, this.now());
+    const wanted = new Set(keys);
+    if (wanted.size === 0) return [];
+
+    return this.viewsOf(this.known().filter(({ room }) => wanted.has(room)));
   }
 
-  /** The keys of the rooms in which any Pi has a matching reading. It computes no room. */
-  withReading(matches: (reading: StoredReading) => boolean): ReadonlySet<string> {
-    return roomsWithReading(this.context.replica, matches);
+  /** Computes one room. Undefined if the office doesn't know it. */
+  get(room: string): RoomView | undefined {
+    return this.only([room])[0];
   }
 
   /** The newest value of every sensor in the mesh, newest first. */
   readings(): readonly ReadingView[] {
     return this.current.readings(this.now());
+  }
+
+  /** The same for the sensors of one room. */
+  readingsIn(room: string): readonly ReadingView[] {
+    const samples = this.current.index.layout().byRoom.get(room) ?? [];
+    const readings = this.current.readings(this.now(), (sample) => samples.includes(sample));
+    return readings.filter((reading) => reading.room === room);
+  }
+
+  /** The same for the device with this id. */
+  readingsOf(device: string): readonly ReadingView[] {
+    return this.current.readings(this.now(), ({ deviceId }) => deviceId === device);
   }
 
   /** The rule for combining the sensors of a room. */
@@ -88,7 +125,13 @@ export class Rooms implements Service {
       ...readingMetrics(this.readings().filter(isShown)),
       roomMetric(inRooms.filter(isShown)),
       targetMetric(rooms.flatMap((room) => room.targets)),
+      computationsMetric(this.current.computations),
     ];
+  }
+
+  private viewsOf(rooms: readonly KnownRoom[]): readonly RoomView[] {
+    const keys = rooms.map(({ room }) => room);
+    return this.current.views(keys, this.now());
   }
 
   private now(): OfficeNow {

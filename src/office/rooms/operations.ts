@@ -56,9 +56,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const room = text === undefined ? undefined : knownRoom(text, rooms);
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
       const ids = new Set([node, ...nodes.filter(({ name }) => name === node).map(({ id }) => id)]);
-      const fitting = rooms
-        .readings()
-        .filter((reading) => room === undefined || reading.room === room)
+      const fitting = (room === undefined ? rooms.readings() : rooms.readingsIn(room))
         .filter((reading) => kind === undefined || reading.kind === kind)
         .filter((reading) => device === undefined || deviceOfSensor(reading.sensorKey) === device)
         .filter((reading) => node === undefined || ids.has(reading.node));
@@ -102,7 +100,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
         return { ...one, ...measured.value, ...(room && { room }), sensor: device.id };
       });
       for (const { sensor, room = devices.roomOf(sensor) } of readings) {
-        const floor = caller.floor && rooms.list().find((one) => one.room === room)?.floor;
+        const floor = caller.floor && rooms.known().find((one) => one.room === room)?.floor;
         if ((caller.room ?? room) === room && floor === caller.floor) continue;
         throw new Refused(
           403,
@@ -185,7 +183,7 @@ export function checkRoomChanges(
 ): void {
   for (const { key: room, value } of roomTable.writtenBy(changes)) {
     const name = value?.name;
-    const isNew = name && !rooms.list().some((one) => one.room === room && one.name === name);
+    const isNew = name && !rooms.known().some((one) => one.room === room && one.name === name);
     if (value?.deleted) checkEmpty(room, rooms);
     else if (isNew) checkNameIsFree(name, room, rooms);
   }

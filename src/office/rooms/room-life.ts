@@ -3,7 +3,7 @@
 // a room while the other adds a device to it, the room stays, and no device is hidden.
 
 import type { Change } from "#base/change";
-import { nameOfRoomKey, roomKey } from "#base/text/room-name";
+import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -19,12 +19,13 @@ import { findRoom, roomCalled } from "./find-room.ts";
 import type { NewRoom } from "./schemas.ts";
 import { roomDocument } from "./schemas.ts";
 import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
-import type { FullRoomView, RoomView } from "./views.ts";
+import type { FullRoomView, KnownRoom } from "./views.ts";
 
 /** The part of the running feature that this file needs. */
 interface KnownRooms {
   readonly context: NodeContext;
-  list(): readonly RoomView[];
+  known(): readonly KnownRoom[];
+  nameOf(room: string): string;
 }
 
 /** The key of a room, and the changes that add or delete it. */
@@ -81,23 +82,19 @@ export function checkEmpty(room: string, rooms: KnownRooms): void {
   const them = inside.length === 1 ? "it" : "them";
   throw new Refused(
     409,
-    `"${titleOf(room, rooms)}" still has ${names}${more}: move or remove ${them} first`,
+    `"${rooms.nameOf(room)}" still has ${names}${more}: move or remove ${them} first`,
     named.map(({ table, id, name }) => ({ place: [table, id], detail: name })),
   );
 }
 
 /** Refuses with 409 if a name means another room than `except`. */
 export function checkNameIsFree(name: string, except: string, rooms: KnownRooms): void {
-  const holder = roomCalled(name, except, rooms.list());
+  const holder = roomCalled(name, except, rooms.known());
   if (holder === undefined) return;
 
-  const title = titleOf(holder, rooms);
+  const title = rooms.nameOf(holder);
   const detail = `"${name}" already means the room "${title}": choose another name`;
   throw new Refused(409, detail, [{ place: ["room", except || roomKey(name), "name"], detail }]);
-}
-
-function titleOf(room: string, rooms: KnownRooms): string {
-  return rooms.list().find((one) => one.room === room)?.name ?? nameOfRoomKey(room);
 }
 
 /** The changes that add a room. It inherits nothing but the history from an earlier one. */
@@ -109,7 +106,7 @@ export function additionOf(wanted: NewRoom, rooms: KnownRooms): RoomChanges {
 
 /** The room that somebody has named for a device or a Pi. An unknown room is added. */
 export function existingOrAdded(text: string, rooms: KnownRooms): RoomChanges {
-  const room = findRoom(text, rooms.list());
+  const room = findRoom(text, rooms.known());
   if (room !== undefined) return { room, changes: [] };
   return { room: roomKey(text), changes: newRoomChanges(text) };
 }

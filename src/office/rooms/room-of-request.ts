@@ -12,8 +12,8 @@ import type { RoomView } from "./views.ts";
 const LISTED_MAX = 20;
 
 /** The key of a room from what a person wrote. The error suggests similar rooms. */
-export function knownRoom(text: string, rooms: Pick<Rooms, "list">): string {
-  const all = rooms.list();
+export function knownRoom(text: string, rooms: Pick<Rooms, "known">): string {
+  const all = rooms.known();
   const found = findRoom(text, all);
   if (found !== undefined) return found;
   const similar = new RoomFinder(all).match(wordsOf(text)).slice(0, LISTED_MAX).join(" or ");
@@ -27,15 +27,14 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "list">): string {
 /** Like `knownRoom`, but the room itself. */
 export function knownView<View extends RoomView>(
   text: string,
-  rooms: { list(): readonly View[] },
+  rooms: Pick<Rooms, "known"> & { get(room: string): View | undefined },
 ): View {
-  const key = knownRoom(text, rooms);
-  return rooms.list().find(({ room }) => room === key) as View;
+  return rooms.get(knownRoom(text, rooms)) as View;
 }
 
 /** The key of a known or new room. The name of a new one is saved. */
 export function knownOrNewRoom(text: string, rooms: Rooms): string {
-  const all = rooms.list();
+  const all = rooms.known();
   const found = findRoom(text, all);
   if (found !== undefined) return found;
   // It lists no rooms, because a token that only sends readings may not read them.

@@ -18,13 +18,12 @@ import {
   officeDevices,
   reportingPis,
 } from "../devices/devices.ts";
+import { roomOfReading } from "../devices/sample-index.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import {
   freshMs,
   type StoredReading,
   type StoredSample,
-  sampleRows,
-  samplesIn,
   writtenAt,
 } from "../devices/stored-readings.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
@@ -52,20 +51,29 @@ export interface ReadingsContext {
   readonly wallMs?: Millis;
   /** Decides which of several nodes with one name keeps it. */
   readonly arrivals?: Arrivals;
-  /** Only the samples with a reading in one of these rooms. By default all. */
-  readonly rooms?: ReadonlySet<string>;
 }
 
 /** The newest values of one sensor. Until `untilMs`, only their ages change. */
 export interface SampleView {
-  readonly id: string;
-  readonly device: Device | undefined;
-  /** False if its Pi does not serve the device. It has no readings then. */
-  readonly isShown: boolean;
-  /** When its device failed, monotonic. Values from before that are old. -Infinity: it works. */
-  readonly failedMs: Millis;
+  /** It is empty if the sample's Pi does not serve the device. */
   readonly readings: readonly ReadingView[];
   readonly untilMs: Millis;
+  readonly facts: SampleFacts;
+}
+
+/** The facts about a sample's Pi and device that its readings depend on. */
+interface SampleFacts extends Pick<NamedNode, "name" | "isSilent"> {
+  readonly device: Device | undefined;
+  readonly isShown: boolean;
+  /** When its device failed, monotonic. Earlier values are stale. -Infinity if it works. */
+  readonly failedMs: Millis;
+  readonly bootMs: Millis | undefined;
+}
+
+/** The entry that holds a sample, and the Pi that wrote it. */
+interface SampleSource {
+  readonly node: NamedNode;
+  readonly held: HeldEntry;
 }
 
 const workingPis = oncePer(
@@ -74,7 +82,7 @@ const workingPis = oncePer(
 );
 
 /** The rows in which Pis say that a device fails, by its id. */
-export const deviceFailures = ofTables([deviceProblemTable], (replica) =>
+const deviceFailures = ofTables([deviceProblemTable], (replica) =>
   groupBy(deviceProblemTable.rows(replica), ({ key }) => key),
 );
 
@@ -84,56 +92,57 @@ function failureTime(replica: Replica, id: string, pis: readonly NodeId[]): Mill
   return times.length < pis.length ? -Infinity : Math.max(...times);
 }
 
-/** The samples of a node. Those in `known` stay if they are still right. */
-export function samplesOfNode(
+/**
+ * The view of a sample. `before` is an earlier view of the same readings, and is returned if their
+ * Pi and device have not changed either.
+ */
+export function sampleView(
   replica: Replica,
-  node: NamedNode,
+  { node, held }: SampleSource,
+  stored: StoredSample,
   context: ReadingsContext,
-  known?: ReadonlyMap<StoredSample, SampleView>,
-): ReadonlyMap<StoredSample, SampleView> {
-  const { self, nowMs, arrivals, rooms } = context;
-  const samples = new Map<StoredSample, SampleView>();
-  const devices = officeDevices(replica);
-  const { origin } = node.node;
-  let working: ReadonlySet<NodeId> | undefined;
-  for (const row of sampleRows(node.node)) {
-    for (const stored of samplesIn(row.entry)) {
-      let sample = known?.get(stored);
-      const id = sample?.id ?? deviceOfSensor(stored.sensor);
-      const device = devices.get(id);
-      if (rooms && !stored.readings.some((one) => rooms.has(roomOfReading(one, device)))) continue;
+  before?: SampleView,
+): SampleView {
+  const facts = factsOf(replica, node, stored, context);
+  if (before !== undefined && hasSameFacts(before.facts, facts)) return before;
 
-      let isShown = device?.pi === origin || mayReport(replica, origin, stored.sensor);
-      if (device && isInNetwork(device) && !isHeardByRadio(device)) {
-        working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
-        // The last value of a dead Pi is shown, soon as old, until another Pi has one.
-        const isLast = node.isAbsent && device.role === "sensor";
-        isShown = isLast || reportingPis(device, working, replica).includes(origin);
-      }
-      let failedMs = -Infinity;
-      // If only one value of a device is broken, its Pi marks that, and the others stay good.
-      if (deviceFailures(replica).has(id) && stored.readings.every(({ everyMs }) => everyMs > 0)) {
-        working ??= workingPis(namedNodes(replica, self, nowMs, arrivals));
-        const pis = device ? reportingPis(device, working, replica) : [origin];
-        failedMs = failureTime(replica, id, pis);
-      }
-
-      const isOutdated = sample?.failedMs !== failedMs || nowMs > sample.untilMs;
-      if (sample?.isShown !== isShown || sample.device !== device || isOutdated) {
-        const shown = isShown ? stored.readings.filter(({ kind }) => !isHistoryKind(kind)) : [];
-        const all = shown.map((one) => readingView(row, one, node, { device, failedMs }, context));
-        const untilMs = Math.min(...all.map((one) => one.untilMs));
-        sample = { id, device, isShown, failedMs, readings: all.map(({ view }) => view), untilMs };
-      }
-      samples.set(stored, sample);
-    }
-  }
-  return samples;
+  const shown = facts.isShown ? stored.readings.filter(({ kind }) => !isHistoryKind(kind)) : [];
+  const all = shown.map((reading) => readingView(held, reading, facts, context.nowMs));
+  const untilMs = Math.min(...all.map((one) => one.untilMs));
+  return { readings: all.map(({ view }) => view), untilMs, facts };
 }
 
-/** A wireless sensor moves at once, before its Pi has written a value in the new room. */
-export function roomOfReading({ room }: StoredReading, device: Device | undefined): string {
-  return device?.room && device.room !== room && isWirelessSensor(device) ? device.room : room;
+function factsOf(
+  replica: Replica,
+  { node: { origin }, name, isSilent, isAbsent }: NamedNode,
+  { sensor, readings }: StoredSample,
+  context: ReadingsContext,
+): SampleFacts {
+  const { self, nowMs, arrivals } = context;
+  const id = deviceOfSensor(sensor);
+  const device = officeDevices(replica).get(id);
+  const reporters = () => {
+    const working = workingPis(namedNodes(replica, self, nowMs, arrivals));
+    return device ? reportingPis(device, working, replica) : [origin];
+  };
+
+  let isShown = device?.pi === origin || mayReport(replica, origin, sensor);
+  if (device && isInNetwork(device) && !isHeardByRadio(device)) {
+    // The last value of a dead Pi is shown, soon as stale, until another Pi has one.
+    const isLast = isAbsent && device.role === "sensor";
+    isShown = isLast || reporters().includes(origin);
+  }
+
+  // If only one value of a device is broken, its Pi marks that, and the others stay good.
+  const mayFail = deviceFailures(replica).has(id) && readings.every(({ everyMs }) => everyMs > 0);
+  const failedMs = mayFail ? failureTime(replica, id, reporters()) : -Infinity;
+
+  return { name, isSilent, device, isShown, failedMs, bootMs: startOfClock(context) };
+}
+
+function hasSameFacts(facts: SampleFacts, others: SampleFacts): boolean {
+  const names = Object.keys(facts) as (keyof SampleFacts)[];
+  return names.every((name) => facts[name] === others[name]);
 }
 
 /** Sorts readings by age. Of those that several Pis have for one sensor, one is left. */
@@ -150,47 +159,33 @@ export function newestFirst(all: ReadingView[]): readonly ReadingView[] {
   return single.sort((left, right) => left.ageMs - right.ageMs);
 }
 
-export interface RoomsContext {
-  /** Rooms that may have no readings. */
-  readonly rooms?: Iterable<string>;
+/** The facts about a room besides its readings. */
+interface RoomContext {
   readonly rules: RoomRules;
-  readonly details?: ReadonlyMap<string, RoomDetails>;
+  readonly details?: RoomDetails | undefined;
   readonly targets?: readonly AnyTargetView[];
-  readonly occupancies?: ReadonlyMap<string, OccupancyView>;
+  readonly occupancy?: OccupancyView | undefined;
 }
 
-const NO_READINGS: readonly ReadingView[] = [];
-
-/** All known rooms, by name. */
-export function roomViews(readings: readonly ReadingView[], context: RoomsContext): RoomView[] {
-  const { rooms = [], rules, details, targets = [], occupancies } = context;
-  const byRoom = groupBy(readings, ({ room }) => room);
-  const wanted = groupBy(
-    targets.filter((one) => one.value !== null),
-    ({ room }) => room,
-  );
-  const cleared = groupBy(
-    targets.filter((one) => one.value === null),
-    ({ room }) => room,
-  );
-  const named = [...rooms, ...wanted.keys()].filter((room) => room !== "");
-  return [...new Set([...named, ...byRoom.keys()])].sort().map((room) => {
-    const all = byRoom.get(room) ?? NO_READINGS;
-    const values = roomReadings(room, all, rules);
-    const motion = values.find(({ kind }) => kind === "motion");
-    const occupancy = occupancies?.get(room);
-    return {
-      room,
-      readings: values,
-      targets: wanted.get(room) ?? [],
-      cleared: cleared.get(room) ?? [],
-      motion: motion === undefined || motion.stale ? undefined : motion.value === true,
-      ...(all.some(isOpenWindow) && { isWindowOpen: true }),
-      count: occupancy?.count,
-      ...(occupancy === undefined ? {} : { occupancy }),
-      ...details?.get(room),
-    };
-  });
+/** Builds a room from the readings of all its sensors. */
+export function roomView(
+  room: string,
+  readings: readonly ReadingView[],
+  { rules, details, targets = [], occupancy }: RoomContext,
+): RoomView {
+  const values = roomReadings(room, readings, rules);
+  const motion = values.find(({ kind }) => kind === "motion");
+  return {
+    room,
+    readings: values,
+    targets: targets.filter((one) => one.value !== null),
+    cleared: targets.filter((one) => one.value === null),
+    motion: motion === undefined || motion.stale ? undefined : motion.value === true,
+    ...(readings.some(isOpenWindow) && { isWindowOpen: true }),
+    count: occupancy?.count,
+    ...(occupancy === undefined ? {} : { occupancy }),
+    ...details,
+  };
 }
 
 function isOpenWindow(view: ReadingView): boolean {
@@ -254,6 +249,7 @@ export function roomReading(
     ageMs: latest.ageMs,
     stale: usable.every(({ stale }) => stale),
     sensors: views.map((view) => view.sensor),
+    ...(latest.staleSinceMs === undefined ? {} : { staleSinceMs: latest.staleSinceMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
@@ -301,27 +297,26 @@ function trueTime(givenMs: Millis, measuredMs: Millis, bootMs: Millis | undefine
 }
 
 /** A contact is on a window, unless its settings say that it is on a door. */
-function mountingOf(device: Device | undefined) {
+export function mountingOf(device: Device | undefined) {
   return device?.settings.mounted_on === "door" ? "door" : "window";
 }
 
 function readingView(
   { entry, heardMs }: HeldEntry,
   reading: StoredReading,
-  { name, isSilent }: NamedNode,
-  { device, failedMs }: Pick<SampleView, "device" | "failedMs">,
-  context: ReadingsContext,
+  { name, isSilent, device, failedMs, bootMs }: SampleFacts,
+  nowMs: Millis,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
   const { sensor, kind, value, everyMs, simulated, restored, stillMs, heldMs = 0 } = reading;
   const isWireless = isWirelessSensor(device);
   const room = roomOfReading(reading, device);
-  const { nowMs } = context;
   const id = deviceOfSensor(sensor);
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
   const bornMs = Math.min(nowMs, heardMs) - reading.ageMs;
   const staleMs = bornMs + freshMs(everyMs);
-  const hasFailed = everyMs === 0 || bornMs < failedMs;
-  const stale = nowMs > staleMs || isSilent || restored === 1 || hasFailed;
+  const markedMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
+  const brokenMs = Math.min(markedMs, bornMs < failedMs ? failedMs : Infinity);
+  const stale = nowMs > staleMs || isSilent || brokenMs < Infinity;
   const mountedOn = kind === "contact" && mountingOf(device);
   const view: ReadingView = {
     node: entry.origin,
@@ -331,7 +326,7 @@ function readingView(
     kind,
     value: isBooleanKind(kind) ? value !== 0 : value,
     unit: unitOf(kind),
-    atWallMs: trueTime(writtenAt(entry, reading) - heldMs, bornMs - heldMs, startOfClock(context)),
+    atWallMs: trueTime(writtenAt(entry, reading) - heldMs, bornMs - heldMs, bootMs),
     ageMs: nowMs - bornMs + heldMs,
     stale,
     simulated: simulated === 1,
@@ -339,6 +334,7 @@ function readingView(
     ...(isWireless && { channel: reading.key, heldMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
+    ...(stale && { staleSinceMs: Math.min(staleMs, brokenMs) }),
   };
   const closedMs = isOpenWindow(view) ? bornMs + OPEN_WINDOW_MS_MAX : Infinity;
   return { view, untilMs: stale ? closedMs : staleMs };

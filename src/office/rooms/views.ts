@@ -24,6 +24,11 @@ export interface ReadingView {
   readonly heldMs?: Millis;
   /** No output follows it, and it counts for its room only if that has no other value. */
   readonly stale: boolean;
+  /**
+   * When a stale value became stale, on this node's monotonic clock. If the only reason so far is
+   * that its Pi is offline, this is the time at which the value will be too old as well.
+   */
+  readonly staleSinceMs?: Millis;
   readonly simulated: boolean;
   /** Only a contact has this. */
   readonly mountedOn?: "window" | "door";
@@ -81,6 +86,12 @@ export interface RoomDetails {
   readonly bookable?: boolean | undefined;
 }
 
+/** A room without its values. Listing these is cheap. */
+export interface KnownRoom extends RoomDetails {
+  /** Its key. */
+  readonly room: string;
+}
+
 /** The present time in a room's calendar. "unknown": it may have a booking that no Pi knows. */
 export type CalendarNow = (typeof CALENDAR_STATES)[number];
 export const CALENDAR_STATES = ["not-booked", "booked", "nobody-came", "unknown"] as const;
@@ -96,9 +107,7 @@ export interface RoomReadingView extends ReadingView {
 }
 
 /** A room as the feature `rooms` knows it, without the facts of later features. */
-export interface RoomView extends RoomDetails {
-  /** Its key. */
-  readonly room: string;
+export interface RoomView extends KnownRoom {
   /** One for each kind. */
   readonly readings: readonly RoomReadingView[];
   readonly targets: readonly TargetView[];

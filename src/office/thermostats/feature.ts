@@ -10,7 +10,6 @@
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
-import { roomProblems } from "./room-problems.ts";
 import * as schemas from "./schemas.ts";
 import { headStartTable } from "./tables.ts";
 import { Thermostats } from "./thermostats.ts";
@@ -29,6 +28,5 @@ export const thermostatsFeature: Feature<Thermostats> = {
     }),
   ],
   checkChanges: checkThermostatChanges,
-  problems: roomProblems,
   create: (context) => new Thermostats(context),
 };

@@ -3,6 +3,7 @@
 import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import { nameOfRoomKey } from "#base/text/room-name";
+import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
@@ -10,41 +11,48 @@ import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { deviceProblems } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { offlineProblemId } from "../nodes/problems.ts";
-import { roomsFeature } from "../rooms/feature.ts";
 import type { ReadingView, RoomView } from "../rooms/views.ts";
 import { type Comfort, comfortIn, discomfortOf } from "./comfort.ts";
-import type { ThermostatDocument } from "./schemas.ts";
 import type { Thermostats } from "./thermostats.ts";
 
+/** A problem of a room, and since when it has lasted as far as the room's readings tell. */
+export interface RoomProblem {
+  readonly problem: Problem;
+  /** On this Pi's monotonic clock. */
+  readonly sinceMs: Millis;
+}
+
+/** The problems of these rooms. Nobody times them, because they are only found for a reader. */
 export function roomProblems(
   thermostats: Thermostats,
-  context: FeatureContext,
-): readonly Problem[] {
-  const rooms = context.use(roomsFeature).list();
-  const thermostatOf = new Map(thermostats.all().map((one) => [one.room, one]));
+  rooms: readonly RoomView[],
+): readonly RoomProblem[] {
+  const { context } = thermostats;
   const hasOldValue = rooms.some(({ readings }) => readings.some(({ stale }) => stale));
   const causeOf = hasOldValue ? causesOfOldValues(context) : () => undefined;
+  // A missing value has no time. It may be on its way after a change of the devices or their Pis.
+  const { changedMs } = context.use(devicesFeature);
 
   return rooms.flatMap((view) => {
     const { room, name = nameOfRoomKey(room), readings } = view;
-    const thermostat = thermostatOf.get(room);
-    const inRoom = (found: Fault, old?: ReadingView) =>
-      problemOf(found, {
-        subject: { kind: "room", id: room, name },
-        room,
-        cause: old && causeOf(old),
-      });
+    const subject = { kind: "room", id: room, name } as const;
+    const inRoom = (found: Fault, old?: ReadingView): RoomProblem => ({
+      problem: problemOf(found, { subject, room, cause: old && causeOf(old) }),
+      sinceMs: old?.staleSinceMs ?? changedMs,
+    });
     const problems = discomfort(view, comfortIn(thermostats, view)).map((found) => inRoom(found));
 
-    if (thermostat !== undefined && isPaused(thermostat)) {
+    if (thermostats.isPaused(view)) {
       const thermometer = readings.find(({ kind }) => kind === "temperature");
       problems.push(inRoom(fault("thermostat-paused"), thermometer));
     }
 
     const old = readings.filter(({ stale }) => stale);
     if (old.length > 0 && old.length === readings.length) {
-      return [...problems, inRoom(fault("room-silent"), old[0])];
+      const sinceMs = Math.max(...old.map(({ staleSinceMs = changedMs }) => staleSinceMs));
+      return [...problems, { ...inRoom(fault("room-silent"), old[0]), sinceMs }];
     }
+
     for (const reading of old) {
       const device = officeDevices(context.replica).get(deviceOfSensor(reading.sensorKey));
       problems.push(
@@ -66,11 +74,6 @@ function causesOfOldValues({ use }: FeatureContext): (old: ReadingView) => strin
     deviceProblems(use(devicesFeature)).map((one) => [one.subject.id, one.id]),
   );
   return ({ sensorKey, node }) => devices.get(deviceOfSensor(sensorKey)) ?? pis.get(node);
-}
-
-/** A valve goes on by its own thermometer. */
-function isPaused({ mode, temperature, has_valve }: ThermostatDocument): boolean {
-  return mode !== "off" && temperature === null && has_valve !== true;
 }
 
 function discomfort({ readings }: RoomView, comfort: Comfort): readonly Fault[] {

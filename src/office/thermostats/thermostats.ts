@@ -53,8 +53,7 @@ export class Thermostats {
 
   all(): readonly ThermostatDocument[] {
     const equipped = equipmentByRoom(this.context.replica);
-    if (equipped.size === 0) return [];
-    const rooms = this.context.use(roomsFeature).list();
+    const rooms = this.context.use(roomsFeature).only(equipped.keys());
     return rooms.flatMap((room) => {
       const equipment = equipped.get(room.room);
       return equipment ? this.documentOf(room, equipment) : [];
@@ -64,9 +63,18 @@ export class Thermostats {
   /** Undefined for a room without heating and cooling. */
   of(room: string): ThermostatDocument | undefined {
     const equipment = equipmentByRoom(this.context.replica).get(room);
-    const rooms = this.context.use(roomsFeature).list();
-    const view = rooms.find((one) => one.room === room);
+    const view = equipment && this.context.use(roomsFeature).get(room);
     return equipment && view && this.documentOf(view, equipment);
+  }
+
+  /** Whether a room's thermostat is on, but can't work because no temperature is known. */
+  isPaused({ room, readings }: RoomView): boolean {
+    const equipment = equipmentByRoom(this.context.replica).get(room);
+    const isMeasured = readings.some(({ kind, stale }) => kind === "temperature" && !stale);
+    if (equipment === undefined || isMeasured) return false;
+
+    const { mode } = this.choices.of(room, equipment);
+    return mode !== "off" && !usesOwnThermometer(equipment, mode);
   }
 
   /** Sets the mode or the preset for MQTT. On disk when this returns. */
@@ -194,13 +202,6 @@ export class Thermostats {
     const untilMs = this.endOf(state, room, headStartMs(policy, temperature));
     const hours = this.ownHours(room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
-    const used = [
-      ...(policy.mode === "cool" ? [] : equipment.heating),
-      ...(policy.mode === "heat" ? [] : equipment.cooling),
-    ];
-    const hasValve = used.some(
-      ({ config: { platform } }) => isValve(platform) || isAirConditioner(platform),
-    );
     const document = {
       room,
       mode: policy.mode,
@@ -223,7 +224,7 @@ export class Thermostats {
       own_hours: hours !== undefined,
       time_zone: officeWeek(this.context.replica).zone,
       outputs: [...new Set([...equipment.heating, ...equipment.cooling])].map(({ id }) => id),
-      ...(hasValve && { has_valve: true }),
+      ...(usesOwnThermometer(equipment, policy.mode) && { has_valve: true }),
       ...(this.periodOf(room, this.nowMs()).isBooking && { for_booking: true }),
     };
     const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;
@@ -278,6 +279,12 @@ export class Thermostats {
     if (untilMs === undefined || state !== "saving") return untilMs;
     return untilMs - Math.floor(earlyMs / START_STEP_MS) * START_STEP_MS;
   }
+}
+
+/** Whether a valve or an air conditioner works in this mode. Each has a thermometer of its own. */
+function usesOwnThermometer({ heating, cooling }: Equipment, mode: ThermostatMode): boolean {
+  const used = [...(mode === "cool" ? [] : heating), ...(mode === "heat" ? [] : cooling)];
+  return used.some(({ config: { platform } }) => isValve(platform) || isAirConditioner(platform));
 }
 
 const PRESET_OF: Readonly<Record<ThermostatState, Preset | null>> = {

@@ -1,17 +1,30 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
+import { THE_OFFICE } from "#base/problems/problem";
 import { SECOND_MS } from "#base/time/time";
 import { alertsFeature } from "#office/alerts/feature";
 import { ServedOutputs } from "#office/control/served-outputs";
+import { officeDevices } from "#office/devices/devices";
+import { deviceSubject } from "#office/devices/status";
 import { labelChange } from "#office/network/changes";
+import { networkFeature } from "#office/network/feature";
+import { hostSubject } from "#office/network/problems";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const PRINTER = "3c:22:fb:00:00:09";
 
 function canTell(pi: MemoryPi, name: string, type = "any"): boolean | undefined {
-  const states = pi.use(alertsFeature).subjects();
-  return states.find(({ subject }) => subject.name === name)?.canTell(type);
+  const hosts = pi.use(networkFeature).watched();
+  const subjects = [
+    THE_OFFICE,
+    ...pi.office.pis.map(({ host }) => ({ kind: "pi", id: host.id, name: host.name })),
+    ...[...officeDevices(pi.context.replica).values()].map(deviceSubject),
+    ...hosts.map((host) => hostSubject(host, pi.context)),
+  ];
+
+  const { kind, id } = subjects.find((one) => one.name === name) ?? assert.fail(name);
+  return pi.use(alertsFeature).subject(kind, id)?.canTell(type);
 }
 
 test("a lone Pi can't tell that a problem of another Pi or the office is over", async (context) => {

@@ -2,13 +2,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
 import type { AdviceRule } from "#config/shared/advice-rule";
-import type { Entry } from "#mesh/protocol/replica/entry";
-import { Advice, AdviceHistory } from "#office/control/advice";
-import type { StoredReading } from "#office/devices/stored-readings";
-import { sampleTable } from "#office/devices/tables";
+import { AdviceHistory, sayingRules } from "#office/control/advice/history";
 import type { RoomView, TargetView } from "#office/rooms/views";
 import { reading } from "../../support/example-views.ts";
-import { ManualClock } from "../../support/manual-time.ts";
 
 const timeAt =
   (minute: number, weekday = 0) =>
@@ -21,6 +17,10 @@ const RULE: AdviceRule = {
   hysteresis: 0,
   say: "You might want to turn the AC on.",
 };
+
+function historyOf(rules: readonly AdviceRule[]): AdviceHistory {
+  return new AdviceHistory(sayingRules(rules));
+}
 
 function rooms(
   value: number,
@@ -38,7 +38,7 @@ function rooms(
 
 /** The advice for the kitchen after each value, a minute apart. */
 function counts(rule: Partial<AdviceRule>, values: readonly number[]): readonly number[] {
-  const book = new AdviceHistory([{ ...RULE, ...rule }]);
+  const book = historyOf([{ ...RULE, ...rule }]);
   return values.map((value, at) => {
     book.update(rooms(value), at * MINUTE_MS);
     return book.of("kitchen", NOON).length;
@@ -48,7 +48,7 @@ function counts(rule: Partial<AdviceRule>, values: readonly number[]): readonly 
 test("advice applies above one bound, below the other, and not between them", () => {
   assert.deepEqual(counts({}, [23, 24, 24.1, 24]), [0, 0, 1, 0]);
   const { above: _, ...cold } = RULE;
-  const book = new AdviceHistory([{ ...cold, below: 18 }]);
+  const book = historyOf([{ ...cold, below: 18 }]);
   book.update(rooms(17.9), 0);
   assert.deepEqual(book.of("kitchen", NOON), [RULE.say]);
   assert.deepEqual(counts({ below: 18 }, [17, 20, 25]), [1, 0, 1]);
@@ -60,63 +60,8 @@ test("advice applies only after the value was out of bounds for the whole time",
   assert.deepEqual(counts(rule, [25, 25, 23, 25, 25, 25]), [0, 0, 0, 0, 0, 1]);
 });
 
-test("many readings at once cause a single look at the rooms", () => {
-  const clock = new ManualClock();
-  const rules = [{ ...RULE, forMs: MINUTE_MS }];
-  const advice = new Advice(() => rules, clock, NOON);
-  let hear = (_: readonly Entry[]) => {};
-  let tick = () => {};
-  let looks = 0;
-  const mesh = {
-    onEntries: (listener: typeof hear) => {
-      hear = listener;
-      return () => {};
-    },
-    every: (_: number, callback: () => void) => {
-      tick = callback;
-    },
-  };
-  advice.follow(mesh, mesh, {
-    withReading: () => new Set(),
-    only: () => {
-      looks += 1;
-      return rooms(25);
-    },
-  });
-  const entry = { key: sampleTable.entryKey("climate") } as Entry;
-  for (let count = 0; count < 100; count++) hear([entry]);
-  for (let count = 0; count < 3; count++) tick();
-  assert.equal(looks, 1);
-  clock.advance(MINUTE_MS);
-  const adviceIn = advice.textsFor(rooms(25));
-  assert.deepEqual(adviceIn("kitchen"), [RULE.say], "the time counts from the first look");
-});
-
-test("a check sees the rooms with a value beyond a limit, and those that have advice", () => {
-  const stored = [
-    { room: "attic", kind: "temperature", value: 25 },
-    { room: "cellar", kind: "temperature", value: 5 },
-    { room: "hall", kind: "contact", value: 0 },
-    { room: "kitchen", kind: "temperature", value: 23.9 },
-    { room: "lab", kind: "humidity", value: 50 },
-  ] as const;
-  const withReading = (matches: (reading: StoredReading) => boolean) =>
-    new Set(stored.filter((one) => matches(one as StoredReading)).map(({ room }) => room));
-  const seenBy = (book: AdviceHistory) => [...book.roomsToSee({ withReading })].sort();
-  const seenWith = (rule: Partial<AdviceRule>) => seenBy(new AdviceHistory([{ ...RULE, ...rule }]));
-  assert.deepEqual(seenWith({}), ["attic"]);
-  assert.deepEqual(seenWith({ below: 10 }), ["attic", "cellar"]);
-  assert.deepEqual(seenWith({ below: 10, room: "cellar" }), ["cellar"]);
-  assert.deepEqual(seenWith({ window: "open" }), ["hall"]);
-  assert.deepEqual(seenWith({ aboveTarget: 1 }), ["attic", "cellar", "kitchen"]);
-
-  const book = new AdviceHistory([RULE]);
-  book.update(rooms(25), 0);
-  assert.deepEqual(seenBy(book), ["attic", "kitchen", "lab"]);
-});
-
 test("the age of a reading counts", () => {
-  const book = new AdviceHistory([{ ...RULE, forMs: 2 * MINUTE_MS }]);
+  const book = historyOf([{ ...RULE, forMs: 2 * MINUTE_MS }]);
   book.update(rooms(25, { ageMs: 3 * MINUTE_MS }), 10 * MINUTE_MS);
   assert.equal(book.of("kitchen", NOON).length, 1);
 });
@@ -128,7 +73,7 @@ test("advice ends only when the value is back by the hysteresis", () => {
 });
 
 test("a rule can be for one room; old readings give no advice", () => {
-  const book = new AdviceHistory([{ ...RULE, room: "lab" }, RULE]);
+  const book = historyOf([{ ...RULE, room: "lab" }, RULE]);
   book.update(rooms(25), 0);
   assert.deepEqual(book.of("kitchen", NOON), [RULE.say]);
   assert.deepEqual(book.of("lab", NOON), [RULE.say], "the same words are said once");
@@ -139,8 +84,8 @@ test("a rule can be for one room; old readings give no advice", () => {
 });
 
 test("no advice during quiet hours, also over midnight", () => {
-  const night = new AdviceHistory([{ ...RULE, quiet: { fromMinute: 22 * 60, toMinute: 7 * 60 } }]);
-  const lunch = new AdviceHistory([{ ...RULE, quiet: { fromMinute: 720, toMinute: 780 } }]);
+  const night = historyOf([{ ...RULE, quiet: { fromMinute: 22 * 60, toMinute: 7 * 60 } }]);
+  const lunch = historyOf([{ ...RULE, quiet: { fromMinute: 720, toMinute: 780 } }]);
   for (const book of [night, lunch]) book.update(rooms(25), 0);
   const loud = (book: AdviceHistory, minute: number) =>
     book.of("kitchen", timeAt(minute)).length === 1;
@@ -156,7 +101,7 @@ test("no advice during quiet hours, also over midnight", () => {
 
 test("hours over midnight belong to the day on which they begin", () => {
   const hours = { fromMinute: 22 * 60, toMinute: 2 * 60 };
-  const book = new AdviceHistory([{ ...RULE, hours, days: ["sun"] }]);
+  const book = historyOf([{ ...RULE, hours, days: ["sun"] }]);
   book.update(rooms(25), 0);
   const times = [timeAt(60, 6), timeAt(23 * 60, 6), timeAt(60), timeAt(120), timeAt(23 * 60)];
   assert.deepEqual(
@@ -166,9 +111,7 @@ test("hours over midnight belong to the day on which they begin", () => {
 });
 
 test("advice about a window left open counts from the window, and ignores a door", () => {
-  const book = new AdviceHistory([
-    { window: "open", forMs: MINUTE_MS, hysteresis: 0, say: "Shut" },
-  ]);
+  const book = historyOf([{ window: "open", forMs: MINUTE_MS, hysteresis: 0, say: "Shut" }]);
   const door = reading({ kind: "contact", room: "lab", value: false, ageMs: 9 * MINUTE_MS });
   const lab = { room: "lab", readings: [door], targets: [], motion: undefined, count: undefined };
   const open = { ...lab, isWindowOpen: true } as const;
@@ -198,7 +141,7 @@ const wanted = (value: number): readonly TargetView[] => [
 test("bounds relative to the target: with hysteresis and a time, and none without a target", () => {
   const { above: _, ...plain } = RULE;
   const rule = { ...plain, aboveTarget: 1.5, belowTarget: 2, hysteresis: 0.5 };
-  const book = new AdviceHistory([rule]);
+  const book = historyOf([rule]);
   const countsAt = (value: number, target: number | undefined, minute: number) => {
     book.update(rooms(value, {}, target === undefined ? [] : wanted(target)), minute * MINUTE_MS);
     return [book.of("kitchen", NOON).length, book.of("lab", NOON).length];
@@ -223,7 +166,7 @@ test("bounds relative to the target: with hysteresis and a time, and none withou
 
 test("after a new target, the time starts from zero", () => {
   const { above: _, ...plain } = RULE;
-  const book = new AdviceHistory([{ ...plain, aboveTarget: 1, forMs: 2 * MINUTE_MS }]);
+  const book = historyOf([{ ...plain, aboveTarget: 1, forMs: 2 * MINUTE_MS }]);
   const old = { ageMs: 10 * MINUTE_MS };
   const counts = (minute: number) => {
     book.update(rooms(25, old, wanted(20)), minute * MINUTE_MS);
@@ -233,7 +176,7 @@ test("after a new target, the time starts from zero", () => {
 });
 
 test("a fixed bound and one relative to the target both apply", () => {
-  const book = new AdviceHistory([{ ...RULE, aboveTarget: 5 }]);
+  const book = historyOf([{ ...RULE, aboveTarget: 5 }]);
   book.update(rooms(25, {}, wanted(23)), 0);
   assert.equal(book.of("kitchen", NOON).length, 1, "over 24");
   book.update(rooms(23, {}, wanted(17)), 1);

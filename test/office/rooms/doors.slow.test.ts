@@ -3,7 +3,8 @@ import test from "node:test";
 import type { Passage } from "#base/readings/passage";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import { DoorCounter } from "#office/rooms/door-counter";
-import { occupancies } from "#office/rooms/occupancy";
+import { doorFolds } from "#office/rooms/doors";
+import { occupancyIn } from "#office/rooms/occupancy";
 import type { SimHost, SimProcess } from "../../simulator/host.ts";
 import { World } from "../../simulator/world.ts";
 import { readingViews } from "../../support/reading-views.ts";
@@ -65,7 +66,7 @@ class Hall {
     const naming = { name: "hall-pi", room: ROOM };
     const readings = () =>
       readingViews(context.replica, { self: context.self, nowMs: context.clock.monotonicMs() });
-    const counter = new DoorCounter(context, { naming, run, resetMinute, readings });
+    const counter = new DoorCounter(context, { naming, run, resetMinute, readingsIn: readings });
     door.onPassage((passage) => counter.count(passage));
     counter.start();
     return door;
@@ -79,8 +80,9 @@ class Hall {
     return hosts.map(({ process, id, parts }) => {
       if (process === undefined) return undefined;
       const nowMs = parts.clock.monotonicMs();
+      const fold = doorFolds(process.replica, nowMs).get(ROOM);
       const options = { halfLifeMs: 5 * MINUTE_MS, nowMs, rules: () => ({ nodes: [] }) };
-      return occupancies(process.replica, id, [], options).get(ROOM)?.count;
+      return occupancyIn(process.replica, id, [], { ...options, room: ROOM, fold })?.count;
     });
   }
 

@@ -5,6 +5,7 @@ import { SeriesIndex } from "#office/history/storage/series-index";
 import { roomRules } from "#office/rooms/chosen-sensors";
 import { CurrentRooms } from "#office/rooms/current-rooms";
 import { Site } from "../../support/office-site.ts";
+import { allRooms } from "../../support/reading-views.ts";
 
 const DEVICES_PER_ROOM = 5;
 
@@ -52,7 +53,7 @@ export class LargeOffice {
   }
 
   rooms() {
-    return this.current.views({ ...this.basis, nowMs: this.nowMs });
+    return allRooms(this.current, { ...this.basis, nowMs: this.nowMs });
   }
 
   private piOf(at: number): Site {

@@ -11,6 +11,7 @@ import { targetViews } from "#office/rooms/targets/stored-targets";
 import { Targets } from "#office/rooms/targets/targets";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
+import { allRooms } from "../../support/reading-views.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 
 /** One Pi through which three targets, a name and a place were set for each of 200 rooms. */
@@ -37,7 +38,7 @@ test("among 600 targets, a change computes only that target and its room again",
   const rules = () => ({ nodes: [], chosen: undefined });
   const now = { self: site.self, nowMs: 0, halfLifeMs: MINUTE_MS, rules, details: new Map() };
   const all = () => targetViews(site.replica);
-  const look = () => [...all(), ...current.views({ ...now, targets: all() })];
+  const look = () => [...all(), ...allRooms(current, { ...now, targets: all() })];
   const before = new Set(look());
   assert.ok(targets.set("room-77", "temperature", 23, BY_MQTT).ok);
   const computed = look().filter((view) => !before.has(view));

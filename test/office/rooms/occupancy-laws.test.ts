@@ -11,7 +11,7 @@ import {
   type ResetQuestion,
   writeReset,
 } from "#office/rooms/doors";
-import { likelihoodOf, occupancies } from "#office/rooms/occupancy";
+import { likelihoodOf, occupancyIn } from "#office/rooms/occupancy";
 import { passagesTable } from "#office/rooms/tables";
 import { meet, Site } from "../../support/office-site.ts";
 
@@ -48,8 +48,9 @@ class DoorSite extends Site {
   }
 
   shown(nowMs: number): number | undefined {
+    const fold = doorFolds(this.replica, nowMs).get(ROOM);
     const options = { halfLifeMs: HALF_LIFE_MS, nowMs, rules: () => ({ nodes: [] }) };
-    return occupancies(this.replica, this.self, [], options).get(ROOM)?.count;
+    return occupancyIn(this.replica, this.self, [], { ...options, room: ROOM, fold })?.count;
   }
 }
 

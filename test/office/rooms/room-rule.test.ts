@@ -6,10 +6,9 @@ import { sampleTable } from "#office/devices/tables";
 import { sensorChoice } from "#office/rooms/changes";
 import { roomRules } from "#office/rooms/chosen-sensors";
 import { doorFolds } from "#office/rooms/doors";
-import { roomViews } from "#office/rooms/rooms";
 import { passagesTable } from "#office/rooms/tables";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
-import { readingViews } from "../../support/reading-views.ts";
+import { readingViews, roomViews } from "../../support/reading-views.ts";
 
 /** Three Pis that joined in the lab, in this order, and one that joined elsewhere. */
 function office() {

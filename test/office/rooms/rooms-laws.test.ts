@@ -2,19 +2,21 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import type { Kind } from "#base/readings/kind";
+import type { NodeContext } from "#mesh/node-context";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { sampleTable } from "#office/devices/tables";
+import { agedReadings, samplesIn, toSample } from "#office/devices/stored-readings";
+import { sampleTable, sharedSamplesTable } from "#office/devices/tables";
 import { nodeViews } from "#office/nodes/nodes";
 import { nodeTable } from "#office/nodes/tables";
 import { phoneChange } from "#office/people/changes";
 import { targetChange } from "#office/rooms/changes";
 import { roomRules } from "#office/rooms/chosen-sensors";
-import { CurrentRooms, singleRooms } from "#office/rooms/current-rooms";
+import { CurrentRooms } from "#office/rooms/current-rooms";
 import { passagesTable } from "#office/rooms/tables";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { simRemoval } from "../../simulator/trust.ts";
 import { Site, sampleOf } from "../../support/office-site.ts";
-import { readingViews } from "../../support/reading-views.ts";
+import { allRooms, readingViews } from "../../support/reading-views.ts";
 
 const MINUTE_MS = 60_000;
 const ROOMS = ["lab", "hall", "attic"] as const;
@@ -68,8 +70,10 @@ class Watched {
     const now = { ...context, rules, details, targets, halfLifeMs: 5 * MINUTE_MS };
     const readings = current.readings(now);
     assert.deepEqual(readings, readingViews(replica, context));
-    const rooms = current.views(now);
-    for (const view of rooms) assert.deepEqual(singleRooms(replica, [view.room], now), [view]);
+    const rooms = allRooms(current, now);
+    for (const view of rooms) {
+      assert.deepEqual(new CurrentRooms(replica).views([view.room], now), [view]);
+    }
     return { rooms, readings, nodes: nodeViews(replica, main.self, nowMs) };
   }
 }
@@ -89,6 +93,27 @@ const measures = fc.record({ at, room, kind, value: fc.nat(1), restored: fc.nat(
       };
       const bytes = sampleOf({ value, room, ...rest, ...more }, kind);
       office.write(at, sampleTable.entryKey(kind === "count" ? "climate" : kind), bytes);
+    },
+);
+/** One of two sensors that share an entry has a new value, and the other is carried along. */
+const shares = fc.record({ at, room, sensor: fc.constantFrom("a", "b"), value: fc.nat(1) }).map(
+  ({ at, room, sensor, value }): Step =>
+    (office) => {
+      const site = office.sites[at] as Site;
+      const row = sharedSamplesTable.row(site.replica, site.self, "0");
+      const context = { clock: { monotonicMs: () => office.nowMs } } as NodeContext;
+      const others = (row ? samplesIn(row.entry) : []).filter((one) => one.sensor !== sensor);
+      const carried = others.map((one) => ({
+        sensor: one.sensor,
+        ...toSample(row ? agedReadings(context, row, one.readings) : []),
+      }));
+      const fresh = { sensor, room, everyMs: 10_000, readings: [{ kind: "temperature", value }] };
+      const samples = [...carried, fresh].sort((left, right) =>
+        left.sensor < right.sensor ? -1 : 1,
+      );
+      // A carried reading is at least 1 ms older, which would be a difference without a wait.
+      office.write(at, sharedSamplesTable.entryKey("0"), sharedSamplesTable.encode({ samples }));
+      office.wait(1_000);
     },
 );
 const removes = fc.record({ at, kind }).map(
@@ -152,7 +177,7 @@ const leaves = fc.integer({ min: 1, max: SITES - 1 }).map(
 );
 
 test("rooms that are computed alone or only after a change are as when all are computed anew", () => {
-  const often = [measures, measures, measures, waits, waits];
+  const often = [measures, measures, shares, shares, waits, waits];
   const step = fc.oneof(...often, removes, moves, sets, registers, walks, adopts, leaves);
   fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {

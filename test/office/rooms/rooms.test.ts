@@ -9,12 +9,11 @@ import { Naming } from "#office/nodes/naming";
 import { linksTable } from "#office/nodes/tables";
 import { roomRules } from "#office/rooms/chosen-sensors";
 import { type RoomRule, roomValue } from "#office/rooms/room-rule";
-import { roomViews } from "#office/rooms/rooms";
 import { targetTable } from "#office/rooms/tables";
 import { idOf } from "../../support/example-views.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
-import { readingViews } from "../../support/reading-views.ts";
+import { readingViews, roomViews } from "../../support/reading-views.ts";
 import { contextWith } from "../../support/stand-ins/context.ts";
 
 const A = idOf(1);

@@ -21,16 +21,15 @@ import { agreedWallMs } from "#office/nodes/office-clock";
 import { nodeDocument } from "#office/nodes/schemas";
 import { personDocuments } from "#office/people/presence";
 import { roomRules } from "#office/rooms/chosen-sensors";
+import { CurrentRooms } from "#office/rooms/current-rooms";
 import { readingMetrics } from "#office/rooms/metrics";
-import { occupancies } from "#office/rooms/occupancy";
-import { roomViews } from "#office/rooms/rooms";
 import { roomDocument } from "#office/rooms/schemas";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { officeWeek } from "#office/settings/week";
 import { simHash } from "../../simulator/trust.ts";
 import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
-import { readingViews } from "../../support/reading-views.ts";
+import { allRooms, readingViews } from "../../support/reading-views.ts";
 import { MemoryStore } from "../../support/stand-ins/memory-store.ts";
 import { type FuzzTarget, hold } from "./target.ts";
 import { pieces } from "./targets-wire.ts";
@@ -124,12 +123,8 @@ const office: FuzzTarget = {
     const rules = roomRules(replica, arrivals);
     const readings = readingViews(replica, { self, nowMs, arrivals });
     const nodes = nodeViews(replica, self, nowMs);
-    const rooms = roomViews(readings, {
-      rooms: nodes.map(({ room }) => room),
-      rules,
-      targets: targetViews(replica),
-      occupancies: occupancies(replica, self, readings, { halfLifeMs: HOUR_MS, nowMs, rules }),
-    });
+    const now = { self, nowMs, arrivals, rules, details: new Map(), halfLifeMs: HOUR_MS };
+    const rooms = allRooms(new CurrentRooms(replica), { ...now, targets: targetViews(replica) });
     const clock = { monotonicMs: () => nowMs, wallMs: () => HOUR_MS };
     const devices = hostViews({ replica, self, clock }, { keepMs: HOUR_MS, awayAfterMs: HOUR_MS });
     const people = personDocuments(devices, ownersByMac(replica), HOUR_MS);

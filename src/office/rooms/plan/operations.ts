@@ -58,7 +58,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
     run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
       const { replica, clock, random } = context;
       const bytes = decodePicture(data);
-      const slot = pictureSlot(planPictures(replica), floor, rooms.list().map(floorKey));
+      const slot = pictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
       if (slot === undefined) {
         throw new Refused(409, `Only ${PICTURES_MAX} floors can have a picture. Delete one first.`);
       }

@@ -1,0 +1,109 @@
+import type { Millis } from "#base/time/time";
+import type { AdviceRule } from "#config/shared/advice-rule";
+import type { FeatureContext } from "#feature/feature";
+import { officeDevices } from "../../devices/devices.ts";
+import { hasReadings, sampleRows } from "../../devices/stored-readings.ts";
+import { roomsFeature } from "../../rooms/feature.ts";
+import type { RoomView, TargetView } from "../../rooms/views.ts";
+import { settingsFeature } from "../../settings/feature.ts";
+import {
+  AdviceHistory,
+  type Advised,
+  type NeedsCooling,
+  sayingRules,
+  type TimeIn,
+} from "./history.ts";
+import { type LimitContext, SensorLimits } from "./sensor-limits.ts";
+
+/** Everything that starts anew when the rules are changed. */
+interface Evaluation {
+  readonly rules: readonly AdviceRule[];
+  readonly sayings: ReturnType<typeof sayingRules>;
+  readonly limits: SensorLimits;
+  readonly history: AdviceHistory;
+  /** The context in which `limits` has seen all readings, and the targets it was made from. */
+  seen?: { readonly context: LimitContext; readonly targets: unknown };
+}
+
+/** Applies the advice rules to the rooms that somebody reads. */
+export class Advice {
+  private evaluation: Evaluation | undefined;
+
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly timeIn: TimeIn,
+    private readonly needsCooling: NeedsCooling,
+  ) {}
+
+  start(): void {
+    const { mesh, replica } = this.context;
+    mesh.onEntries((entries) => {
+      const { limits, seen } = this.current();
+      for (const { origin, key } of entries) {
+        const held = hasReadings(key) ? replica.get(origin, key) : undefined;
+        if (held && seen) limits.note(held, seen.context, this.nowMs());
+      }
+    });
+  }
+
+  /** Checks the rules against these rooms. Returns a function that gives the advice for one. */
+  textsFor(rooms: readonly RoomView[]): (room: string) => readonly string[] {
+    const { history } = this.current();
+    history.update(rooms, this.nowMs());
+    return (room) => history.of(room, this.timeIn);
+  }
+
+  /**
+   * The states of the rules, for announcements. It computes only the rooms in which advice may
+   * begin, and those with advice that `isAnnounced` and may therefore end.
+   */
+  states(isAnnounced: (room: string, text: string) => boolean): readonly Advised[] {
+    const { sayings, limits, history } = this.current();
+    const rooms = this.context.use(roomsFeature);
+
+    const keys = new Set(limits.rooms());
+    for (const { room } of sayings.length > 0 ? rooms.known() : []) {
+      // The count of a room is the sum over its doors, which no single reading shows.
+      const isWanted = ({ kind, say }: (typeof sayings)[number]) =>
+        isAnnounced(room, say) || (kind === "count" && rooms.kindsIn(room).has(kind));
+      if (sayings.some(isWanted)) keys.add(room);
+    }
+
+    const views = rooms.only(keys);
+    history.update(views, this.nowMs());
+    return history.advised(views, this.timeIn);
+  }
+
+  /** The evaluation of the present rules, with the present devices and targets. */
+  private current(): Evaluation {
+    const { replica, use } = this.context;
+    const rules = use(settingsFeature).now.advice;
+    if (this.evaluation?.rules !== rules) this.evaluation = this.begin(rules);
+
+    const { evaluation } = this;
+    const { sayings, limits, seen } = evaluation;
+    const usesTargets = sayings.some(
+      (rule) => (rule.aboveTarget ?? rule.belowTarget) !== undefined,
+    );
+    const targets = usesTargets ? use(roomsFeature).targets.all() : undefined;
+    const devices = officeDevices(replica);
+    if (seen?.context.devices === devices && seen.targets === targets) return evaluation;
+
+    const set = (targets ?? []).filter((target): target is TargetView => target.value !== null);
+    const context = { devices, targets: set };
+    limits.noteAll([...replica.origins()].flatMap(sampleRows), context, this.nowMs());
+    evaluation.seen = { context, targets };
+    return evaluation;
+  }
+
+  private begin(rules: readonly AdviceRule[]): Evaluation {
+    const sayings = sayingRules(rules);
+    const limits = new SensorLimits(sayings);
+    const history = new AdviceHistory(sayings, this.needsCooling, limits);
+    return { rules, sayings, limits, history };
+  }
+
+  private nowMs(): Millis {
+    return this.context.clock.monotonicMs();
+  }
+}

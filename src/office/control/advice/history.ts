@@ -1,0 +1,166 @@
+import type { Kind } from "#base/readings/kind";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { AdviceRule } from "#config/shared/advice-rule";
+import type { ReadingView, RoomView } from "../../rooms/views.ts";
+import {
+  isBack,
+  isInTime,
+  isWanted,
+  judge,
+  needsTime,
+  type RoomFacts,
+  type RuleTime,
+  type Standing,
+} from "../rules.ts";
+import type { SensorLimits } from "./sensor-limits.ts";
+
+/** After a longer pause between two reads, a room's value may have been within the limits. */
+const UNREAD_MS = 15 * SECOND_MS;
+
+const OPEN = { kind: "contact", below: 1, hysteresis: 0 } as const;
+
+/** The state of an advice rule in a room. */
+export interface Advised {
+  readonly room: string;
+  readonly kind: Kind;
+  readonly text: string;
+  /**
+   * "quiet": the value is out of bounds, but not at the hours or with the people of the rule.
+   * "over": the value is back to normal.
+   */
+  readonly state: "active" | "quiet" | "over";
+  readonly roomName?: string | undefined;
+  /** The room's present value of the rule's kind, if it has one. */
+  readonly reading?: Pick<ReadingView, "value" | "unit"> | undefined;
+}
+
+/** A rule with a text. The others only switch outputs. */
+type Saying = AdviceRule & Required<Pick<AdviceRule, "kind" | "say">>;
+
+/** Undefined: no Pi knows the time. */
+export type TimeIn = (room: string) => RuleTime | undefined;
+
+export type NeedsCooling = (room: RoomView) => boolean;
+
+interface Kept extends Pick<Standing, "state"> {
+  /** When the value crossed the limit, on this node's monotonic clock. */
+  readonly sinceMs: Millis;
+  /** False while `while` or `needs` of the rule holds the advice back. */
+  readonly isWanted: boolean;
+}
+
+/**
+ * Evaluates the advice rules, and remembers since when each applies in the rooms that it has seen.
+ * For a room that nobody has read lately, it takes that time from `sensors`. Stale values give no
+ * advice.
+ */
+export class AdviceHistory {
+  private readonly standings = new Map<string, Kept>();
+  /** When each room was last seen, monotonic. */
+  private readonly seenMs = new Map<string, Millis>();
+
+  constructor(
+    private readonly rules: readonly Saying[],
+    private readonly needsCooling?: NeedsCooling,
+    private readonly sensors?: Pick<SensorLimits, "standingIn">,
+  ) {}
+
+  /** Checks the rules against these rooms. Other rooms stay as they were. */
+  update(rooms: readonly RoomView[], nowMs: Millis): void {
+    for (const room of this.rules.length > 0 ? rooms : []) {
+      for (const [at, rule] of this.rules.entries()) {
+        if ((rule.room ?? room.room) === room.room) this.check(at, rule, room, nowMs);
+      }
+      this.seenMs.set(room.room, nowMs);
+    }
+  }
+
+  /** The advice for a room, in the order of the rules. */
+  of(room: string, timeIn: TimeIn): readonly string[] {
+    const texts = this.rules.flatMap((rule, at) => {
+      const standing = this.standings.get(keyOf(at, room));
+      return standing?.state === "active" && isHeard(rule, standing, room, timeIn)
+        ? [rule.say]
+        : [];
+    });
+    return [...new Set(texts)];
+  }
+
+  /**
+   * The state of each rule in each room, for announcements. Leaves out rules whose state is
+   * unknown, or which have not applied for long enough: their last announcement stays valid.
+   */
+  advised(rooms: readonly RoomView[], timeIn: TimeIn): readonly Advised[] {
+    return this.rules.flatMap((rule, at) =>
+      rooms.flatMap((room): Advised[] => {
+        if (rule.room !== undefined && rule.room !== room.room) return [];
+        const reading = room.readings.find(({ kind }) => kind === rule.kind);
+        const about = { room: room.room, roomName: room.name };
+        const what = { ...about, kind: rule.kind, text: rule.say, reading };
+        const standing = this.standings.get(keyOf(at, room.room));
+        if (standing?.state === "active") {
+          return [
+            { ...what, state: isHeard(rule, standing, room.room, timeIn) ? "active" : "quiet" },
+          ];
+        }
+        return isBack(rule, factsFor(rule, room)) ? [{ ...what, state: "over" }] : [];
+      }),
+    );
+  }
+
+  private check(at: number, rule: Saying, room: RoomView, nowMs: Millis): void {
+    const key = keyOf(at, room.room);
+    const standing = judge(rule, factsFor(rule, room), this.before(key, rule, room, nowMs));
+    if (standing === undefined) {
+      this.standings.delete(key);
+      return;
+    }
+
+    const isNeeded = !rule.needs || this.needsCooling?.(room) === true;
+    this.standings.set(key, {
+      sinceMs: nowMs - standing.lastedMs,
+      state: standing.state,
+      isWanted: isWanted(rule, room) === true && isNeeded,
+    });
+  }
+
+  /** The standing of a rule up to now. */
+  private before(key: string, rule: Saying, room: RoomView, nowMs: Millis): Standing | undefined {
+    const isUnread = nowMs - (this.seenMs.get(room.room) ?? -Infinity) > UNREAD_MS;
+    if (isUnread && this.sensors !== undefined) {
+      const reading = room.readings.find(({ kind }) => kind === rule.kind);
+      const sensorCount = rule.window ? 1 : (reading?.sensors?.length ?? 1);
+      return this.sensors.standingIn(room.room, rule, sensorCount, nowMs);
+    }
+
+    const kept = this.standings.get(key);
+    return kept && { lastedMs: nowMs - kept.sinceMs, state: kept.state };
+  }
+}
+
+/** The rules that have a text. A rule about windows is turned into one about their contacts. */
+export function sayingRules(rules: readonly AdviceRule[]): readonly Saying[] {
+  return rules.map((rule) => (rule.window ? { ...rule, ...OPEN } : rule)).filter(isSaying);
+}
+
+function isSaying(rule: AdviceRule): rule is Saying {
+  return rule.say !== undefined && rule.kind !== undefined;
+}
+
+/** A rule about windows does not see doors. */
+function factsFor({ window }: Saying, room: RoomView): RoomFacts {
+  if (window === undefined) return room;
+  const reading = { kind: OPEN.kind, value: !room.isWindowOpen, ageMs: 0, stale: false };
+  return { readings: [reading], targets: [] };
+}
+
+/** Without the time, only rules with days or hours of their own are held back. */
+function isHeard(rule: Saying, standing: Kept, room: string, timeIn: TimeIn): boolean {
+  if (!standing.isWanted || !needsTime(rule)) return standing.isWanted;
+  const time = timeIn(room);
+  return time === undefined ? (rule.hours ?? rule.days) === undefined : isInTime(rule, time);
+}
+
+function keyOf(rule: number, room: string): string {
+  return `${rule} ${room}`;
+}

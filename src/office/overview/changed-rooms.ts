@@ -1,0 +1,41 @@
+import type { FeatureContext } from "#feature/feature";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import { officeDevices } from "../devices/devices.ts";
+import { outputTable } from "../devices/outputs/tables.ts";
+import { roomOfReading } from "../devices/sample-index.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
+import { readingsIn } from "../devices/stored-readings.ts";
+import { nodeRoom } from "../nodes/nodes.ts";
+
+/**
+ * The keys of the rooms that new entries change urgently, such as by motion or a switched lamp.
+ * Slow values don't count. It is "unknown" if an entry is neither a reading nor the state of an
+ * output, so that anything may have changed.
+ */
+export function urgentlyChangedRooms(
+  context: FeatureContext,
+  entries: readonly Entry[],
+): ReadonlySet<string> | "unknown" {
+  const rooms = new Set<string>();
+  for (const entry of entries) {
+    const { lists, urgency } = context.mesh.tables.changeOf([entry]);
+    if (lists.size === 0 || urgency === "routine") continue;
+
+    const changed = roomsOf(context, entry);
+    if (changed.length === 0) return "unknown";
+    for (const room of changed) rooms.add(room);
+  }
+  return rooms;
+}
+
+function roomsOf({ replica }: FeatureContext, entry: Entry): readonly string[] {
+  const devices = officeDevices(replica);
+  const output = devices.get(outputTable.keyOf(entry.key) ?? "");
+  if (output?.role === "output") {
+    return [output.room ?? nodeRoom(replica, output.pi), ...(output.config.for_rooms ?? [])];
+  }
+
+  return readingsIn(entry).map((reading) =>
+    roomOfReading(reading, devices.get(deviceOfSensor(reading.sensor))),
+  );
+}

@@ -1,0 +1,175 @@
+// A Pi computes a room only for somebody who reads it, and only after that room has changed. These
+// offices run every feature, so a new timer that lists all rooms fails here.
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import "#firmware-bridge/mqtt/sensor";
+import { PROBLEM_TYPES } from "#base/problems/problem-types";
+import { err } from "#base/result";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { calendarChange } from "#office/calendars/changes";
+import { calendarsFeature } from "#office/calendars/feature";
+import { controlFeature } from "#office/control/feature";
+import { switchTable } from "#office/control/tables";
+import { deviceChange } from "#office/devices/changes";
+import { officeDevices } from "#office/devices/devices";
+import { urgentlyChangedRooms } from "#office/overview/changed-rooms";
+import { roomsFeature } from "#office/rooms/feature";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { meshOf } from "#test/integrations/chat-office";
+import { MemoryOffice, type MemoryPi } from "#test/support/memory-office";
+import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "#test/support/stand-ins/zigbee";
+
+const STUFFY = { kind: "co2", above: 1_000, for: "5min", say: "Open a window." };
+const EVERY_MS = 10 * SECOND_MS;
+
+const computations = (pi: MemoryPi) => pi.use(roomsFeature).current.computations;
+
+/**
+ * Four Pis with everything that reads rooms: advice that applies, a stale sensor, a failing
+ * calendar, and a shared heater on the Pi that `heats`. The first Pi announces what it `gets`.
+ */
+async function busyOffice(context: TestContext, gets: string[]) {
+  const { office, texts } = await meshOf(context, 4, gets);
+  const byId = office.pis.toSorted((left, right) => (left.host.id < right.host.id ? -1 : 1));
+  const [first, heats, ...idle] = byId as [MemoryPi, MemoryPi, MemoryPi, MemoryPi];
+  for (const pi of office.pis) {
+    Reflect.deleteProperty(pi.use(controlFeature).advice, "states");
+    pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
+  }
+
+  await first.call("PUT /v1/rules/stuffy", STUFFY);
+  await first.change([calendarChange("room-1", "https://calendar.example/hush")]);
+  const boiler = { platform: "simulated_switch", name: "boiler", kind: "heating" };
+  await heats.addDevices({ outputs: [{ ...boiler, for_rooms: ["room-1", "room-2"] }] });
+  idle[0].measure(20, { sensor: "dying", room: "attic", everyMs: EVERY_MS });
+
+  const run = async (spanMs: number) => {
+    for (let round = 0; round < spanMs / EVERY_MS; round++) {
+      for (const [at, pi] of office.pis.entries()) {
+        const values = { temperature: 18 + (round % 3), co2: at === 3 ? 1_500 + round : 600 };
+        pi.measureAll(values, { everyMs: EVERY_MS });
+      }
+      await office.run(EVERY_MS);
+    }
+  };
+  return { first, heats, idle, run, texts };
+}
+
+test("a Pi without a reader, an output or an announcing job computes no room", async (context) => {
+  const { first, idle, run, texts } = await busyOffice(context, ["advice", "alerts", "report"]);
+  await run(10 * MINUTE_MS);
+
+  assert.deepEqual(idle.map(computations), [0, 0]);
+  assert.ok(computations(first) > 0);
+  assert.equal(texts.filter((text) => text.includes(STUFFY.say)).length, 1);
+});
+
+test("the first reader of an idle Pi sees the advice and the problems at once", async (context) => {
+  const { first, run } = await busyOffice(context, ["report"]);
+  await run(10 * MINUTE_MS);
+  assert.equal(computations(first), 0);
+
+  const room = await first.call<RoomDocument>("GET /v1/rooms/room-4");
+  assert.deepEqual(room.advice, [STUFFY.say]);
+  assert.equal(computations(first), 1);
+
+  const alerts = await first.call<AlertDocument[]>("GET /v1/alerts");
+  assert.ok(alerts.some(({ id }) => id === "room/attic/room-silent"));
+});
+
+test("the announcer needs no other rooms than those with a thermostat", () => {
+  const announced = Object.entries(PROBLEM_TYPES).filter(
+    ([, { subject, announceAfterMs }]) => subject === "room" && announceAfterMs !== "never",
+  );
+
+  assert.deepEqual(
+    announced.map(([type]) => type),
+    ["thermostat-paused"],
+  );
+});
+
+test("a new reading computes its own room again, and no other", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  const reader = await office.add("hall-pi", "hall");
+  const rooms = ["east", "north", "west"];
+  const door = { platform: "push", name: "door", id: "door" };
+  await pi.addDevices({ sensors: [door] });
+  await pi.call("POST /v1/readings", { sensor: "door", kind: "count", value: 1, passage: "in" });
+
+  // These three share one entry.
+  for (const [at, room] of rooms.entries()) {
+    announceZigbee(office.broker, at + 1, room, ZIGBEE_MODELS.thermometer);
+    const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(at + 1), room };
+    await pi.change([deviceChange(room, { ...settings, name: room, pi: pi.host.id })]);
+  }
+  await office.run(5 * SECOND_MS);
+  for (const room of rooms) office.broker.publish(`zigbee2mqtt/${room}`, { temperature: 20 });
+  await office.run(5 * SECOND_MS);
+
+  const changedBy = async (measure: () => void) => {
+    const views = new Set(reader.use(roomsFeature).list());
+    const before = computations(reader);
+    measure();
+    await office.run(11 * SECOND_MS);
+
+    const changed = reader
+      .use(roomsFeature)
+      .list()
+      .filter((view) => !views.has(view));
+    assert.equal(computations(reader) - before, changed.length);
+    return changed.map(({ room }) => room);
+  };
+
+  for (const room of rooms) {
+    const measure = () => office.broker.publish(`zigbee2mqtt/${room}`, { temperature: 21 });
+    assert.deepEqual(await changedBy(measure), [room]);
+  }
+  assert.deepEqual(await changedBy(() => reader.measure(22)), ["hall"]);
+});
+
+test("urgent entries name their rooms, so that exports look only at those", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  await pi.addDevices({ outputs: [{ platform: "simulated_switch", name: "fan", kind: "switch" }] });
+  await office.run(MINUTE_MS);
+
+  const changedBy = async (act: () => unknown) => {
+    const entries: Entry[] = [];
+    const stop = pi.context.mesh.onEntries((some) => entries.push(...some));
+    await act();
+    await office.run(2 * SECOND_MS);
+    stop();
+
+    const rooms = urgentlyChangedRooms(
+      pi.context,
+      entries.filter(({ key }) => !switchTable.has(key)),
+    );
+    return rooms === "unknown" ? rooms : [...rooms];
+  };
+
+  assert.deepEqual(await changedBy(() => pi.measure(21)), []);
+  assert.deepEqual(await changedBy(() => pi.measure(1, { kind: "motion", room: "hall" })), [
+    "hall",
+  ]);
+  assert.deepEqual(await changedBy(() => pi.switch("lab", "fan", { state: "on" })), ["lab"]);
+  assert.equal(await changedBy(() => pi.call("PATCH /v1/rooms/lab", { floor: "2" })), "unknown");
+});
+
+test("a Pi that restarts signs its settings again, which computes nothing", async (context) => {
+  const office = new MemoryOffice(context);
+  const pi = await office.add("lab-pi", "lab");
+  const reader = await office.add("hall-pi", "hall");
+  await pi.addDevices({ sensors: [{ platform: "push", name: "desk" }] });
+  await office.run(10 * SECOND_MS);
+  const before = officeDevices(reader.context.replica);
+
+  pi.kill();
+  await pi.start();
+  await office.run(10 * SECOND_MS);
+
+  assert.equal(before.size, 1);
+  assert.equal(officeDevices(reader.context.replica), before);
+});
