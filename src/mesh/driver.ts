@@ -477,9 +477,13 @@ export class MeshDriver {
   }
 
   private announce(entries: readonly Entry[]): void {
-    this.enqueue({ type: "written", entries });
+    this.queue.push({ type: "written", entries });
+
+    // The listeners come first, so that a lamp on this Pi is switched before the entries are sent.
     if (this.together === undefined) this.notifyEntries(entries);
     else this.together.push(...entries);
+
+    if (!this.isDraining) this.drain([]);
   }
 
   private notifyEntries(entries: readonly Entry[]): void {

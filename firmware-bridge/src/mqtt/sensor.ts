@@ -1,7 +1,7 @@
 import { fault } from "#base/problems/fault";
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import type { ChosenChannels } from "../wireless/channels.ts";
+import type { ChannelChoice, ChosenChannels } from "../wireless/channels.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveredDevice } from "./discovered-device.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
@@ -24,9 +24,10 @@ export class MqttSensor implements WirelessDriver {
   private outageBeganMs: Millis | undefined;
   private link: DiscoveredLink | undefined;
   private readonly times = new MeasuringTimes();
-  /** The channels from which `sensors` and `silenceMs` follow. */
+  /** The channels from which `sensors`, `offered` and `silenceMs` follow. */
   private announced: readonly Channel[] | undefined;
   private sensors: readonly Channel[] = [];
+  private offered: readonly ChannelChoice[] = [];
 
   constructor(
     private readonly deps: DiscoveryDeps,
@@ -39,7 +40,11 @@ export class MqttSensor implements WirelessDriver {
   }
 
   choices() {
-    return this.link?.device?.choices(this.chosen);
+    const device = this.link?.device;
+    if (device === undefined) return undefined;
+
+    this.followChannels(device);
+    return this.offered;
   }
 
   listen(reception: Reception): () => void {
@@ -87,6 +92,7 @@ export class MqttSensor implements WirelessDriver {
 
     const sensors = device.sensors(this.chosen);
     this.sensors = sensors;
+    this.offered = device.choices(this.chosen);
     this.silenceMs = SILENCE_MS[measures(sensors) ? "measuring" : "changing"];
     this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
   }

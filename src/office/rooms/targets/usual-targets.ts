@@ -1,4 +1,5 @@
-import { localTime } from "#base/time/week";
+import { DAY_MS } from "#base/time/time";
+import { localDate } from "#base/time/week";
 import { isAuthenticated } from "#feature/author";
 import { instant } from "#feature/fields";
 import { nodeName } from "../../nodes/nodes.ts";
@@ -48,9 +49,9 @@ export function usualTargets(choices: ThermostatChoices): (stored: AllTargets) =
     const rooms = equipmentByRoom(replica);
     if (rooms.size === 0) return stored;
     const week = officeWeek(replica);
-    const { date } = localTime(week.zone, choices.time.nowMs());
+    const day = Math.floor(localDate(week.zone, choices.time.nowMs()).getTime() / DAY_MS);
     const settings = use(settingsFeature).now;
-    const basis = [stored, rooms, week, date, settings, thermostatTable.rows(replica)];
+    const basis = [stored, rooms, week, day, settings, thermostatTable.rows(replica)];
     if (cached?.basis.every((part, at) => part === basis[at])) return cached.targets;
     const hasUsual = (room: string) =>
       choices.isSetUp(room) && typeof choices.todayOf(room) !== "number";

@@ -90,11 +90,15 @@ export class WirelessPublisher {
     const { mesh, replica, clock } = this.context;
     const follow = () => {
       const all = this.devices.served().filter(isWirelessSensor);
+      const hasOnlyLost =
+        all.length < this.listened.size && all.every(({ id }) => this.listened.has(id));
       this.listened = new Map(all.map((device) => [device.id, device]));
       for (const key of this.heard.keys()) {
         if (!this.listened.has(deviceOfKey(key))) this.heard.delete(key);
       }
-      if (all.length > 0) for (const pi of replica.origins()) sampleRows(pi).forEach(this.note);
+      if (all.length === 0 || hasOnlyLost) return;
+
+      for (const pi of replica.origins()) sampleRows(pi).forEach(this.note);
     };
     follow();
     this.context.timers.set(START_MS, () => (this.isStarting = false));
