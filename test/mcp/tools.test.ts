@@ -127,6 +127,7 @@ test("300 rooms come in results of at most 8 kB, which say how to go on", async 
   const [one] = pi.use(roomsFeature).list();
   const all = Array.from({ length: 300 }, (_, at) => ({ ...one, room: `r${at}`, name: "会议室" }));
   context.mock.method(pi.use(roomsFeature), "list", () => all);
+  context.mock.method(pi.use(roomsFeature), "known", () => all);
   const seen: string[] = [];
   for (let offset: string | undefined = "0"; offset !== undefined; ) {
     const { text, bytes } = await call("get_rooms", { offset: Number(offset) });

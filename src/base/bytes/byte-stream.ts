@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../result.ts";
-import { fromUtf8 } from "./bytes.ts";
+import { fromUtf8, utf8 } from "./bytes.ts";
 
 // Writes and reads varints, and blocks of bytes with their length in front.
 
@@ -20,6 +20,7 @@ const FREE_BUFFERS_MAX = 8;
 /** Up to this length a loop is faster than a call of the built-in function. Measured. */
 const LOOP_BYTES_MAX = 64;
 
+const SHORT_ASCII = /^[ -~]{0,64}$/;
 const NOTHING = new Uint8Array();
 
 /** Buffers for reuse. Allocating one takes longer than filling it. Measured. */
@@ -45,6 +46,15 @@ export class ByteWriter {
     this.reserve(bytes.length);
     this.bytes.set(bytes, this.length);
     this.length += bytes.length;
+  }
+
+  /** Writes a block of UTF-8. Names are short and ASCII, and a loop is faster for them. */
+  text(value: string): void {
+    if (!SHORT_ASCII.test(value)) return this.block(utf8(value));
+
+    this.varint(value.length);
+    this.reserve(value.length);
+    for (let at = 0; at < value.length; at++) this.bytes[this.length++] = value.charCodeAt(at);
   }
 
   byte(value: number): void {
@@ -145,6 +155,13 @@ export class ByteReader {
     if (length > LOOP_BYTES_MAX) copy.set(this.bytes.subarray(from, this.at));
     else for (let at = 0; at < length; at++) copy[at] = this.bytes[from + at] as number;
     return copy;
+  }
+
+  /** Copies a block into `target`, which must have exactly its length. */
+  fill(target: Uint8Array): void {
+    const from = this.skipBlock();
+    if (this.at - from !== target.length) throw new Malformed("the length of a field");
+    for (let at = 0; at < target.length; at++) target[at] = this.bytes[from + at] as number;
   }
 
   /** A block that shares its memory with the whole, for a caller who keeps both. */

@@ -1,6 +1,5 @@
 import type { Result } from "../result.ts";
 import { attempt, ByteReader, ByteWriter, Malformed } from "./byte-stream.ts";
-import { utf8 } from "./bytes.ts";
 
 // Records of numbered fields in the wire format of Protocol Buffers (only the types varint and
 // length-delimited). Readers skip unknown fields, so that different versions can share a mesh. Each
@@ -78,16 +77,18 @@ export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"
 
 /** A finite 64-bit floating point number, little-endian. */
 export function real(id: number): Field<number, "one"> {
-  return mapped(
-    bytes(id, 8, 8),
-    (value: number) => {
+  return field(
+    id,
+    2,
+    (writer, value) => {
       REAL.setFloat64(0, value, true);
-      return REAL_BYTES;
+      writer.block(REAL_BYTES);
     },
-    (raw) => {
-      REAL_BYTES.set(raw);
+    (reader) => {
+      reader.fill(REAL_BYTES);
       const value = REAL.getFloat64(0, true);
-      return Number.isFinite(value) ? value : undefined;
+      if (!Number.isFinite(value)) throw new Malformed(`field ${id}'s value`);
+      return value;
     },
   );
 }
@@ -97,7 +98,7 @@ export function text(id: number, max: number): Field<string, "one"> {
   return field(
     id,
     2,
-    (writer, value) => writer.block(utf8(value)),
+    (writer, value) => writer.text(value),
     (reader) => reader.text(max),
   );
 }
@@ -137,25 +138,35 @@ export function many<T>(inner: Field<T, "one">, countMax: number): Field<T, "man
   return { ...inner, arity: "many", countMax };
 }
 
+type NamedField = Field<unknown, Arity> & { readonly name: string };
+
+/** The fields of a record, prepared for reading. */
+interface Layout {
+  readonly byTag: ReadonlyMap<number, NamedField>;
+  /** The fields that always have a value, which may be an empty list. */
+  readonly mandatory: readonly NamedField[];
+  readonly empty: Readonly<Record<string, undefined>>;
+}
+
 /** A record of named fields. The encoding only contains their numbers. */
 export function record<S extends Readonly<Record<string, AnyField>>>(
   shape: S,
 ): RecordCodec<RecordOf<S>> {
-  const fields = Object.entries(shape) as unknown as [string, Field<unknown, Arity>][];
-  const places = new Map(fields.map(([, { id, wire }], at) => [id * 8 + wire, at]));
+  const fields = Object.entries(shape).map(([name, spec]) => ({ ...spec, name }) as NamedField);
+  const layout: Layout = {
+    byTag: new Map(fields.map((one) => [one.id * 8 + one.wire, one])),
+    mandatory: fields.filter(({ arity }) => arity !== "optional"),
+    empty: Object.fromEntries(fields.map(({ name }) => [name, undefined])),
+  };
 
   const put = (writer: ByteWriter, value: RecordOf<S>) => {
-    for (const [name, spec] of fields) {
-      const content = (value as Record<string, unknown>)[name];
-      const items = spec.arity === "many" ? (content as unknown[]) : [content];
-      for (const item of items) {
-        if (item === undefined) continue;
-        writer.varint(spec.id * 8 + spec.wire);
-        spec.put(writer, item);
-      }
+    for (const spec of fields) {
+      const content = (value as Record<string, unknown>)[spec.name];
+      if (spec.arity !== "many") putField(writer, spec, content);
+      else for (const item of content as unknown[]) putField(writer, spec, item);
     }
   };
-  const get = (reader: ByteReader) => readFields<RecordOf<S>>(reader, fields, places);
+  const get = (reader: ByteReader) => readFields(reader, layout) as RecordOf<S>;
   return {
     put,
     get,
@@ -168,36 +179,34 @@ export function record<S extends Readonly<Record<string, AnyField>>>(
   };
 }
 
-/** Builds the object at the end, because changing one by computed names is slow. */
-function readFields<T>(
-  reader: ByteReader,
-  fields: readonly [string, Field<unknown, Arity>][],
-  places: ReadonlyMap<number, number>,
-): T {
-  const values = new Array<unknown>(fields.length);
+function putField(writer: ByteWriter, spec: NamedField, content: unknown): void {
+  if (content === undefined) return;
+
+  writer.varint(spec.id * 8 + spec.wire);
+  spec.put(writer, content);
+}
+
+/** Most fields of a reading are absent, so this starts from a copy and sets only the others. */
+function readFields(reader: ByteReader, { byTag, mandatory, empty }: Layout): unknown {
+  const value: Record<string, unknown> = { ...empty };
+  for (const { name, arity } of mandatory) if (arity === "many") value[name] = [];
+
   while (!reader.done) {
     const tag = reader.varint();
-    const place = places.get(tag);
-    if (place === undefined) {
-      reader.skip(tag % 8);
-      continue;
-    }
-    const spec = (fields[place] as [string, Field<unknown, Arity>])[1];
-    if (spec.arity !== "many") values[place] = spec.get(reader);
+    const spec = byTag.get(tag);
+    if (spec === undefined) reader.skip(tag % 8);
+    else if (spec.arity !== "many") value[spec.name] = spec.get(reader);
     else {
-      values[place] ??= [];
-      const items = values[place] as unknown[];
+      const items = value[spec.name] as unknown[];
       if (items.length >= spec.countMax) throw new Malformed(`field ${spec.id} too often`);
       items.push(spec.get(reader));
     }
   }
-  const value: Record<string, unknown> = {};
-  for (let at = 0; at < fields.length; at++) {
-    const [name, { arity, id }] = fields[at] as [string, Field<unknown, Arity>];
-    if (arity === "one" && values[at] === undefined) throw new Malformed(`field ${id} is missing`);
-    value[name] = arity === "many" ? (values[at] ?? []) : values[at];
+
+  for (const { name, id } of mandatory) {
+    if (value[name] === undefined) throw new Malformed(`field ${id} is missing`);
   }
-  return value as T;
+  return value;
 }
 
 /** One of a few words, stored as its index in the list. */
