@@ -21,7 +21,7 @@ import {
   until,
 } from "../measuring.ts";
 import { Lamp } from "../office/lamp.ts";
-import { COMPARED, progress, reportColumn } from "../report.ts";
+import { COMPARED, progress, reportColumn, rounded } from "../report.ts";
 import type { Scenario } from "../sections.ts";
 
 export const TABLE = COMPARED.table;
@@ -148,6 +148,7 @@ export async function measureCosts(
 
 export function reportCosts(table: string, column: string, costs: Costs): void {
   const { percents, memoriesMiB, broker } = costs;
+  progress(`${COMPARED.total}: ${rounded(sum(percents) + broker.percent)}`);
   reportColumn(table, column, {
     "% of a core, average machine": mean(percents),
     "% of a core, busiest machine": Math.max(...percents),

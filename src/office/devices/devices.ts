@@ -155,9 +155,9 @@ export function servingPi(
 
 /**
  * The Pis among `working` that serve a device, in their order: the three nearest for a radio, and
- * three by rendezvous hashing for a broker (but see `lampPis`). A push sensor has its own Pi and all that got its
- * readings. Any other device has its own Pi. Without that, a device in the network has the first by
- * hashing that has not failed to reach it.
+ * three by rendezvous hashing for a broker (but see `lampPis`). A push sensor has its own Pi and
+ * all that got its readings. Any other device has its own Pi. Without that, a device in the network
+ * has the first by hashing that has not failed to reach it.
  */
 export function reportingPis(
   device: Device,

@@ -1,5 +1,5 @@
 import { brieflyPer } from "#base/once-per";
-import { isKind, isPlausible, type Kind } from "#base/readings/kind";
+import { isPlausible, KIND_NAMES, type Kind } from "#base/readings/kind";
 import { isName, type Reading } from "#base/readings/reading";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
@@ -24,6 +24,8 @@ export interface StoredSample {
   readonly readings: readonly StoredReading[];
 }
 
+/** Each decoded kind is a new string. The shared one is much faster to compare and to look up. */
+const KNOWN_KINDS: ReadonlyMap<string, Kind> = new Map(KIND_NAMES.map((kind) => [kind, kind]));
 const NONE: readonly StoredReading[] = [];
 /** A reading is stale after this many expected pauses; one reading may be late. */
 const SILENCES_UNTIL_STALE = 2;
@@ -68,10 +70,14 @@ export const samplesIn = brieflyPer((entry: Entry): readonly StoredSample[] => {
 
 function validSample(sensor: string, sample: SampleRecord): StoredSample {
   const readings: StoredReading[] = [];
+  const isInRoom = isName(sample.room);
   for (const one of sample.readings) {
-    const { kind, value, simulated, restored, wallMs, stillMs, lateMs, changedMs, ageMs = 0 } = one;
+    const { value, simulated, restored, wallMs, stillMs, lateMs, changedMs, ageMs = 0 } = one;
     const { room = sample.room, everyMs = sample.everyMs } = one;
-    if (!isKind(kind) || !isPlausible(kind, value) || !isName(room)) continue;
+    const kind = KNOWN_KINDS.get(one.kind);
+    const hasRoom = room === sample.room ? isInRoom : isName(room);
+    if (kind === undefined || !isPlausible(kind, value) || !hasRoom) continue;
+
     const key = `${sensor}/${kind}`;
     readings.push({
       value,

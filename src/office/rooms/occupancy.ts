@@ -72,7 +72,7 @@ export function pastOccupancy(halfLifeMs: Millis) {
 
 interface OccupancyOptions {
   readonly room: string;
-  /** The count of the room's doors, if it has any. */
+  /** The count of the room's doors. Undefined without a door counter. */
   readonly fold: DoorFold | undefined;
   readonly halfLifeMs: Millis;
   readonly nowMs: Millis;

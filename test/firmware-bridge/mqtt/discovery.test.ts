@@ -461,6 +461,10 @@ test("a sensor is not missing while its Pi still reads the announcements", async
   }
   assert.deepEqual(said(), []);
 
+  // A busy Pi can also pause for a few seconds.
+  for (let second = 1; second < 10; second++) await check();
+  assert.deepEqual(said(), []);
+
   await check();
   assert.equal(said().length, 1);
 });

@@ -201,3 +201,25 @@ test("an impossible time does not spoil the entries of the Pis that repeat its v
   await office.run(MINUTE_MS);
   assert.equal(shown("motion"), false);
 });
+
+test("a Pi moves its sensors together when others have left gaps in its entries", async (t) => {
+  const ids = ["box", ...Array.from({ length: 59 }, (_, at) => `box-${at}`)];
+  const { office, first, reader, send } = await listeningOffice(t, ids);
+  const measure = async (value: number) => {
+    for (const id of ids) send("temperature", value, office.pis, id);
+    await office.run(45 * SECOND_MS);
+  };
+  const entries = () => sharedSamplesTable.rowsIn(first.context.replica.state(first.host.id));
+  await measure(20);
+  const [full, ...others] = entries();
+  assert.ok(full && others.length > 0);
+
+  const leaving = entries().flatMap(({ value }) => value.samples.slice(3).map((one) => one.sensor));
+  const staying = entries().flatMap(({ value }) => value.samples.slice(0, 3));
+  await first.change(leaving.flatMap((id) => removalChanges(id)));
+  for (const value of [21, 22, 23]) await measure(value);
+
+  assert.equal(entries().length, 1);
+  const rooms = reader.use(roomsFeature);
+  for (const { sensor } of staying) assert.equal(rooms.readingsOf(sensor)[0]?.value, 23);
+});

@@ -21,9 +21,11 @@ import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import {
   agedReadings,
   freshMs,
+  hasReadings,
   readingsIn,
   type StoredReading,
   sampleRows,
+  samplesIn,
   storedReading,
   toSample,
   writeReadings,
@@ -62,6 +64,15 @@ interface Newest {
   readonly outdatedMs?: Millis;
   /** Its Pi has restarted, so readers take it for stale until another Pi repeats it. */
   readonly isOrphan?: true;
+}
+
+/** One of this Pi's shared entries, with the readings and sensors that stay in it. */
+interface SharedEntry {
+  readonly key: string;
+  readonly row: HeldEntry;
+  kept: readonly StoredReading[];
+  readonly sensors: Set<string>;
+  readonly isChanged: boolean;
 }
 
 const keyOf = ({ sensor, kind }: Pick<Reading, "sensor" | "kind">) => `${sensor}/${kind}`;
@@ -144,36 +155,43 @@ export class WirelessPublisher {
   }
 
   private readonly note = (held: HeldEntry | undefined): void => {
-    if (held === undefined) return;
-    const { entry, heardMs } = held;
-    for (const reading of readingsIn(entry)) {
-      const device = this.listened.get(deviceOfSensor(reading.sensor));
-      // Most readings are of sensors that other Pis listen to.
-      if (device === undefined && reading.restored !== 1) continue;
+    if (held === undefined || !hasReadings(held.entry.key)) return;
 
-      const { key } = reading;
-      const known = this.newest.get(key);
-      const measuredMs = heardMs - reading.ageMs;
-      if (reading.restored === 1 && known?.held.entry.origin === entry.origin) {
-        this.noteRestart(key, known);
+    for (const { sensor, readings } of samplesIn(held.entry)) {
+      // Most readings are of sensors that other Pis listen to.
+      const device = this.listened.get(deviceOfSensor(sensor));
+      for (const reading of readings) {
+        if (reading.restored === 1) this.noteRestored(reading, held);
+        else if (device !== undefined) this.noteReading(device, reading, held);
       }
-      if (device === undefined || reading.restored === 1) continue;
-      // An unchanged reading travels along with the new ones of its entry.
-      const isKnown =
-        known?.held.entry.origin === entry.origin &&
-        reading.ageMs > (reading.lateMs ?? 0) &&
-        writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
-      if (isKnown || known?.held.entry === entry) continue;
-      if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) continue;
-      const other = known?.held.entry.origin === entry.origin ? undefined : known;
-      const one = { reading, measuredMs, held };
-      this.newest.set(key, other ? newerOf(other, one) : one);
-      if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
     }
   };
 
-  /** The Pi that wrote a channel's newest reading has restarted. */
-  private noteRestart(key: string, known: Newest): void {
+  private noteReading(device: Device, reading: StoredReading, held: HeldEntry): void {
+    const { entry, heardMs } = held;
+    const { key } = reading;
+    const known = this.newest.get(key);
+    const measuredMs = heardMs - reading.ageMs;
+
+    // An unchanged reading travels along with the new ones of its entry.
+    const isKnown =
+      known?.held.entry.origin === entry.origin &&
+      reading.ageMs > (reading.lateMs ?? 0) &&
+      writtenAt(known.held.entry, known.reading) === writtenAt(entry, reading);
+    if (isKnown || known?.held.entry === entry) return;
+    if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) return;
+
+    const other = known?.held.entry.origin === entry.origin ? undefined : known;
+    const one = { reading, measuredMs, held };
+    this.newest.set(key, other ? newerOf(other, one) : one);
+    if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
+  }
+
+  /** Notes a reading whose Pi has restarted. That matters if it was the channel's newest one. */
+  private noteRestored({ key }: StoredReading, { entry }: HeldEntry): void {
+    const known = this.newest.get(key);
+    if (known?.held.entry.origin !== entry.origin) return;
+
     // This Pi has restarted too, so nobody has listened for a while.
     if (this.isStarting) {
       this.newest.delete(key);
@@ -287,15 +305,17 @@ export class WirelessPublisher {
     if (due.length > 0) context.mesh.mergeFormerIncarnation();
     const rows = sharedSamplesTable.rowsIn(context.replica.state(context.self));
     const news = groupBy(due, ({ sensor }) => sensor);
-    const entries = rows.map((row) => {
+    const entries = rows.map((row): SharedEntry => {
       const kept = readingsIn(row.entry).filter((one) => this.isNeeded(one, row));
       const sensors = new Set(kept.map(({ sensor }) => sensor));
       const isChanged =
         kept.length < readingsIn(row.entry).length || [...sensors].some((one) => news.has(one));
       return { key: row.key, row, kept, sensors, isChanged };
     });
+    vacateLast(entries, news);
+
     const placed = new Set(entries.flatMap(({ sensors }) => [...sensors]));
-    const open = new Map<string, Partial<(typeof entries)[number]>>(entries.map((e) => [e.key, e]));
+    const open = new Map<string, Partial<SharedEntry>>(entries.map((e) => [e.key, e]));
     const unplaced = [...news.keys()].filter((sensor) => !placed.has(sensor));
     for (let number = 0; open.size > 0 || unplaced.length > 0; number++) {
       const key = String(number);
@@ -361,6 +381,26 @@ export class WirelessPublisher {
     const { replica, self, clock } = this.context;
     return offlineNodes(replica, self, clock.monotonicMs());
   }
+}
+
+/**
+ * Sensors that move to other Pis leave gaps, and every Pi checks the signature of each entry. So if
+ * fewer entries would do, sensors leave the last one as soon as all their readings are replaced.
+ */
+function vacateLast(
+  entries: readonly SharedEntry[],
+  news: ReadonlyMap<string, readonly StoredReading[]>,
+): void {
+  const count = entries.reduce((sum, { sensors }) => sum + sensors.size, 0);
+  const [last] = entries.toSorted((left, right) => Number(right.key) - Number(left.key));
+  if (last === undefined || count > (entries.length - 1) * SHARING_MAX) return;
+
+  const isReplaced = ({ sensor, key }: StoredReading) =>
+    news.get(sensor)?.some((reading) => reading.key === key) === true;
+  for (const [sensor, readings] of groupBy(last.kept, ({ sensor }) => sensor)) {
+    if (readings.every(isReplaced)) last.sensors.delete(sensor);
+  }
+  last.kept = last.kept.filter(({ sensor }) => last.sensors.has(sensor));
 }
 
 /** When the sensor took a value. A repeat does not change that. */
