@@ -29,7 +29,8 @@ test("the page shows rooms, nodes and links, and loads nothing from other hosts"
   const { port, pi, workshop } = await serveSixRooms(context);
   // Old values only become a problem after a while. The library's do, and the workshop's don't yet.
   await pi.office.run(60_000);
-  workshop.measure(52, { kind: "humidity", sensor: "humidity", everyMs: 10_000, ageMs: 900_000 });
+  const late = { ageMs: 900_000, lateMs: 900_000 };
+  workshop.measure(52, { kind: "humidity", sensor: "humidity", everyMs: 10_000, ...late });
   await pi.office.run(2_000);
 
   const { page, problems } = await openPage(browser, context, port);

@@ -353,6 +353,8 @@ interface SampleOptions {
   /** How often the sensor promises a new value. */
   readonly everyMs?: Millis;
   readonly ageMs?: Millis;
+  /** The part of `ageMs` that the value already had when its Pi first wrote it. */
+  readonly lateMs?: Millis;
   readonly simulated?: 1;
 }
 

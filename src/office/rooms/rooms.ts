@@ -314,6 +314,7 @@ function readingView(
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
   const bornMs = Math.min(nowMs, heardMs) - reading.ageMs;
   const staleMs = bornMs + freshMs(everyMs);
+  const firstWrittenMs = bornMs + (reading.lateMs ?? 0);
   const markedMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
   const brokenMs = Math.min(markedMs, bornMs < failedMs ? failedMs : Infinity);
   const stale = nowMs > staleMs || isSilent || brokenMs < Infinity;
@@ -334,7 +335,7 @@ function readingView(
     ...(isWireless && { channel: reading.key, heldMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
-    ...(stale && { staleSinceMs: Math.min(staleMs, brokenMs) }),
+    ...(stale && { staleSinceMs: Math.min(Math.max(staleMs, firstWrittenMs), brokenMs) }),
   };
   const closedMs = isOpenWindow(view) ? bornMs + OPEN_WINDOW_MS_MAX : Infinity;
   return { view, untilMs: stale ? closedMs : staleMs };
