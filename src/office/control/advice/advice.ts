@@ -3,6 +3,8 @@ import type { AdviceRule } from "#config/shared/advice-rule";
 import type { FeatureContext } from "#feature/feature";
 import { officeDevices } from "../../devices/devices.ts";
 import { hasReadings, sampleRows } from "../../devices/stored-readings.ts";
+import { nodesFeature } from "../../nodes/feature.ts";
+import { roomRules } from "../../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import type { RoomView, TargetView } from "../../rooms/views.ts";
 import { settingsFeature } from "../../settings/feature.ts";
@@ -90,7 +92,11 @@ export class Advice {
     if (seen?.context.devices === devices && seen.targets === targets) return evaluation;
 
     const set = (targets ?? []).filter((target): target is TargetView => target.value !== null);
-    const context = { devices, targets: set };
+    const context: LimitContext = {
+      devices,
+      targets: set,
+      roomRules: (room, kind) => roomRules(replica, use(nodesFeature).arrivals())(room, kind),
+    };
     limits.noteAll([...replica.origins()].flatMap(sampleRows), context, this.nowMs());
     evaluation.seen = { context, targets };
     return evaluation;

@@ -127,11 +127,7 @@ export class AdviceHistory {
   /** The standing of a rule up to now. */
   private before(key: string, rule: Saying, room: RoomView, nowMs: Millis): Standing | undefined {
     const isUnread = nowMs - (this.seenMs.get(room.room) ?? -Infinity) > UNREAD_MS;
-    if (isUnread && this.sensors !== undefined) {
-      const reading = room.readings.find(({ kind }) => kind === rule.kind);
-      const sensorCount = rule.window ? 1 : (reading?.sensors?.length ?? 1);
-      return this.sensors.standingIn(room.room, rule, sensorCount, nowMs);
-    }
+    if (isUnread && this.sensors) return this.sensors.standingIn(room.room, rule, nowMs);
 
     const kept = this.standings.get(key);
     return kept && { lastedMs: nowMs - kept.sinceMs, state: kept.state };

@@ -1,139 +1,171 @@
-// Times how long each sensor has been beyond the limits of the advice rules.
+// Times how long the sensors of each room have been beyond the limits of the advice rules.
 //
-// Advice is about rooms, but a Pi computes a room only while somebody reads it. Comparing each new
-// reading with a limit is far cheaper. It tells the announcer which rooms to look at, and lets the
-// first reader of a room see advice that is already due.
+// Advice is about rooms, but a Pi computes a room only while somebody reads it. Following the one
+// value that a rule is about is far cheaper. It tells the announcer which rooms to look at, and
+// lets the first reader of a room see advice that is already due.
 import { groupBy } from "#base/group-by";
+import type { Kind } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import type { AdviceRule } from "#config/shared/advice-rule";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import type { Device } from "../../devices/devices.ts";
 import { roomOfReading } from "../../devices/sample-index.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
-import { freshMs, readingsIn, type StoredReading } from "../../devices/stored-readings.ts";
+import { freshMs, readingsIn } from "../../devices/stored-readings.ts";
+import type { RoomRules } from "../../rooms/chosen-sensors.ts";
+import { roomValue, type SensorValue } from "../../rooms/room-rule.ts";
 import { mountingOf } from "../../rooms/rooms.ts";
 import type { TargetView } from "../../rooms/views.ts";
 import { judge, type Standing } from "../rules.ts";
 
-/** A sensor whose value is beyond the limits of a rule. Times are monotonic. */
+/** A room whose value is beyond the limits of a rule. Times are monotonic. */
 interface Crossing {
-  readonly room: string;
   readonly sinceMs: Millis;
   /** When the value becomes stale, unless another one follows. */
   readonly untilMs: Millis;
 }
 
-/** A reading with its room, that room's targets, and its time on this Pi's monotonic clock. */
-interface PlacedReading {
-  readonly reading: StoredReading;
-  readonly room: string;
-  readonly targets: readonly TargetView[];
+/** The latest value of a sensor. Times are monotonic. */
+interface Latest extends SensorValue {
   readonly measuredMs: Millis;
+  readonly staleAtMs: Millis;
+  readonly isSimulated: boolean;
+  readonly isOnDoor: boolean;
 }
 
-/** The facts of the office that decide which room a reading is in, and which limits it has. */
+/** The sensors of one kind in a room. */
+interface SensorGroup {
+  readonly room: string;
+  readonly kind: Kind;
+  readonly sensors: Map<string, Latest>;
+}
+
+/** The facts of the office that decide a room's value, and which limits it has. */
 export interface LimitContext {
   readonly devices: ReadonlyMap<string, Device>;
   readonly targets: readonly TargetView[];
+  readonly roomRules: RoomRules;
 }
 
 export class SensorLimits {
-  /** For each rule, the crossings by room, sensor and kind. */
-  private crossings: ReadonlyMap<AdviceRule, Map<string, Crossing>>;
+  /** For each rule, the crossings by room. */
+  private readonly crossings: ReadonlyMap<AdviceRule, Map<string, Crossing>>;
   private readonly rulesByKind: ReadonlyMap<string | undefined, readonly AdviceRule[]>;
+  private readonly groups = new Map<string, SensorGroup>();
 
   constructor(rules: readonly AdviceRule[]) {
     this.crossings = new Map(rules.map((rule) => [rule, new Map()]));
     this.rulesByKind = groupBy(rules, ({ kind }) => kind);
   }
 
-  /** Compares the readings of a new entry with the limits. */
+  /** Compares the rooms of a new entry with the limits. */
   note(held: HeldEntry, context: LimitContext, nowMs: Millis): void {
-    this.judgeEntry(held, context, nowMs, this.crossings);
+    for (const group of this.store(held, context)) this.judgeGroup(group, context, nowMs);
   }
 
-  /** Compares all readings again, after the context has changed. It forgets removed sensors. */
+  /** Compares all rooms again, after the context has changed. It forgets removed sensors. */
   noteAll(entries: readonly HeldEntry[], context: LimitContext, nowMs: Millis): void {
-    const before = this.crossings;
-    this.crossings = new Map([...before.keys()].map((rule) => [rule, new Map()]));
+    for (const { sensors } of this.groups.values()) sensors.clear();
 
     const oldestFirst = entries.toSorted((left, right) => left.heardMs - right.heardMs);
-    for (const held of oldestFirst) this.judgeEntry(held, context, nowMs, before);
+    for (const held of oldestFirst) this.store(held, context);
+
+    for (const [key, group] of this.groups) {
+      this.judgeGroup(group, context, nowMs);
+      if (group.sensors.size === 0) this.groups.delete(key);
+    }
   }
 
-  /** The keys of the rooms that have a sensor beyond a limit. */
+  /** The keys of the rooms whose value is beyond a limit. */
   rooms(): ReadonlySet<string> {
-    const all = [...this.crossings.values()].flatMap((crossings) => [...crossings.values()]);
-    return new Set(all.map(({ room }) => room));
+    return new Set([...this.crossings.values()].flatMap((crossings) => [...crossings.keys()]));
   }
 
-  /**
-   * Estimates the standing of a room whose value is the median of `sensorCount` sensors: it has
-   * been beyond the limit for as long as half of them have. This is exact for a single sensor.
-   */
-  standingIn(
-    room: string,
-    rule: AdviceRule,
-    sensorCount: number,
-    nowMs: Millis,
-  ): Standing | undefined {
-    const crossings = [...(this.crossings.get(rule)?.values() ?? [])]
-      .filter((crossing) => crossing.room === room && nowMs <= crossing.untilMs)
-      .sort((left, right) => left.sinceMs - right.sinceMs);
+  /** The standing of a rule in a room. Undefined if its value is stale or within the limits. */
+  standingIn(room: string, rule: AdviceRule, nowMs: Millis): Standing | undefined {
+    const crossing = this.crossings.get(rule)?.get(room);
+    if (crossing === undefined || nowMs > crossing.untilMs) return undefined;
 
-    const decisive = crossings[Math.floor((sensorCount - 1) / 2)];
-    return decisive && standingOf(decisive, rule, nowMs);
+    const lastedMs = nowMs - crossing.sinceMs;
+    return { lastedMs, state: lastedMs >= rule.forMs ? "active" : "waiting" };
   }
 
-  private judgeEntry(
-    { entry, heardMs }: HeldEntry,
-    context: LimitContext,
-    nowMs: Millis,
-    before: SensorLimits["crossings"],
-  ): void {
-    if (this.rulesByKind.size === 0) return;
+  /** Stores the readings that a rule is about, and returns the groups that they belong to. */
+  private store({ entry, heardMs }: HeldEntry, { devices }: LimitContext): readonly SensorGroup[] {
+    if (this.rulesByKind.size === 0) return [];
 
+    const changed: SensorGroup[] = [];
     for (const reading of readingsIn(entry)) {
-      const rules = this.rulesByKind.get(reading.kind);
-      if (rules === undefined) continue;
+      if (!this.rulesByKind.has(reading.kind)) continue;
 
-      const device = context.devices.get(deviceOfSensor(reading.sensor));
-      const room = roomOfReading(reading, device);
-      const key = `${room} ${reading.key}`;
-      const targets = context.targets.filter((target) => target.room === room);
-      const placed = { reading, room, targets, measuredMs: heardMs - reading.ageMs };
+      const { sensor, kind, value, everyMs, restored, simulated, heldMs = 0 } = reading;
+      const device = devices.get(deviceOfSensor(sensor));
+      const group = this.groupOf(roomOfReading(reading, device), kind);
+      // After a failover, the value from the new Pi replaces the one from the old Pi.
+      const node = device?.pi ?? entry.origin;
+      const confirmedMs = heardMs - reading.ageMs;
 
-      for (const rule of rules) {
-        const isDoor = rule.window !== undefined && mountingOf(device) === "door";
-        if ((rule.room ?? room) !== room || isDoor) continue;
+      group.sensors.set(`${node} ${sensor}`, {
+        node,
+        sensor,
+        value,
+        measuredMs: confirmedMs - heldMs,
+        staleAtMs: restored === 1 || everyMs === 0 ? -Infinity : confirmedMs + freshMs(everyMs),
+        isSimulated: simulated === 1,
+        isOnDoor: mountingOf(device) === "door",
+      });
+      changed.push(group);
+    }
+    return changed;
+  }
 
-        const crossing = crossingOf(rule, placed, before.get(rule)?.get(key), nowMs);
-        if (crossing === undefined) this.crossings.get(rule)?.delete(key);
-        else this.crossings.get(rule)?.set(key, crossing);
-      }
+  private groupOf(room: string, kind: Kind): SensorGroup {
+    const key = `${room} ${kind}`;
+    const group = this.groups.get(key) ?? { room, kind, sensors: new Map() };
+    this.groups.set(key, group);
+    return group;
+  }
+
+  private judgeGroup(group: SensorGroup, context: LimitContext, nowMs: Millis): void {
+    const { room, kind } = group;
+    const targets = context.targets.filter((target) => target.room === room);
+
+    for (const rule of this.rulesByKind.get(kind) ?? []) {
+      if ((rule.room ?? room) !== room) continue;
+
+      const found = valueFor(rule, group, context, nowMs);
+      const readings = found
+        ? [{ kind, value: found.value, ageMs: found.ageMs, stale: false }]
+        : [];
+      const standing = judge(rule, { readings, targets }, this.standingIn(room, rule, nowMs));
+
+      const crossings = this.crossings.get(rule);
+      if (found === undefined || standing === undefined) crossings?.delete(room);
+      else crossings?.set(room, { sinceMs: nowMs - standing.lastedMs, untilMs: found.untilMs });
     }
   }
 }
 
-function crossingOf(
-  rule: AdviceRule,
-  { reading, room, targets, measuredMs }: PlacedReading,
-  known: Crossing | undefined,
+/** The room's value, combined as the room itself combines it. A rule about windows sees no door. */
+function valueFor(
+  { window }: AdviceRule,
+  { room, kind, sensors }: SensorGroup,
+  { roomRules }: LimitContext,
   nowMs: Millis,
-): Crossing | undefined {
-  const { kind, value, everyMs, restored, heldMs = 0 } = reading;
-  const ageMs = nowMs - measuredMs + heldMs;
-  const readings = [{ kind, value, ageMs, stale: restored === 1 || everyMs === 0 }];
+) {
+  const fresh = [...sensors.values()].filter(
+    ({ staleAtMs, isOnDoor }) => nowMs <= staleAtMs && !(window && isOnDoor),
+  );
+  const real = fresh.filter(({ isSimulated }) => !isSimulated);
+  const usable = real.length > 0 ? real : fresh;
 
-  const isUnbroken = known !== undefined && measuredMs <= known.untilMs;
-  const before = isUnbroken ? standingOf(known, rule, nowMs) : undefined;
-  const standing = judge(rule, { readings, targets }, before);
-  if (standing === undefined) return undefined;
+  const roomRule = window || usable.length < 2 ? { nodes: [] } : roomRules(room, kind);
+  const found = roomValue(kind, usable, roomRule);
+  if (found === undefined) return undefined;
 
-  return { room, sinceMs: nowMs - standing.lastedMs, untilMs: measuredMs + freshMs(everyMs) };
-}
-
-function standingOf({ sinceMs }: Crossing, { forMs }: AdviceRule, nowMs: Millis): Standing {
-  const lastedMs = nowMs - sinceMs;
-  return { lastedMs, state: lastedMs >= forMs ? "active" : "waiting" };
+  return {
+    value: found.value,
+    ageMs: nowMs - Math.max(...found.from.map(({ measuredMs }) => measuredMs)),
+    untilMs: Math.max(...found.from.map(({ staleAtMs }) => staleAtMs)),
+  };
 }
