@@ -128,7 +128,11 @@ export class Alerts implements Service {
 
   /** The subject of a problem that has left the list. Undefined if it has been removed. */
   subject(kind: string, id: string): SubjectState | undefined {
-    return subjectState(this.context, kind, id);
+    const state = subjectState(this.context, kind, id);
+    if (state === undefined) return undefined;
+
+    const isHeldBack = (type: string) => this.hiccups.isHeldBack(`${kind}/${id}/${type}`);
+    return { ...state, canTell: (type) => state.canTell(type) && !isHeldBack(type) };
   }
 
   metrics(): readonly Metric[] {

@@ -15,6 +15,8 @@ export class Hiccups {
   private readonly runs = new Map<string, { lastedMs: Millis; seenMs: Millis }>();
   /** When each problem of a room was last listed. */
   private readonly listedInRooms = new Map<string, Millis>();
+  /** The problems of rooms that were found the last time, but were too young to be listed. */
+  private readonly heldBack = new Set<string>();
   private lookedMs: Millis = -Infinity;
   /** Since when this Pi has been running without being frozen. */
   private awakeSinceMs: Millis = -Infinity;
@@ -53,14 +55,23 @@ export class Hiccups {
     }
 
     const causes = new Set(listed.map(({ id }) => id));
+    this.heldBack.clear();
     return found.flatMap(({ problem, sinceMs }) => {
       const hasLasted = nowMs - Math.max(sinceMs, this.awakeSinceMs) >= HICCUP_MS;
       if (hasLasted || listedInRooms.has(problem.id)) listedInRooms.set(problem.id, nowMs);
 
       // A room's stale values appear together with the Pi or device that explains them.
       const isDue = listedInRooms.has(problem.id) || causes.has(problem.cause);
-      return isDue || !rulesOf(problem.type).mayBeHiccup ? problem : [];
+      if (isDue || !rulesOf(problem.type).mayBeHiccup) return problem;
+
+      this.heldBack.add(problem.id);
+      return [];
     });
+  }
+
+  /** Whether the last call of `lastingInRooms` left this problem out. It is not over, then. */
+  isHeldBack(id: string): boolean {
+    return this.heldBack.has(id);
   }
 
   /** Adds the time since the last look, and returns whether to list the problem. */

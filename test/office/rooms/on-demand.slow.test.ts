@@ -173,3 +173,46 @@ test("a Pi that restarts signs its settings again, which computes nothing", asyn
   assert.equal(before.size, 1);
   assert.equal(officeDevices(reader.context.replica), before);
 });
+
+test("advice follows the room's value on every Pi, if its sensors disagree", async (context) => {
+  const { office } = await meshOf(context, 3, ["report"]);
+  const [sender, ...readers] = office.pis as [MemoryPi, MemoryPi, MemoryPi];
+  await sender.call("PUT /v1/rules/stuffy", { ...STUFFY, hysteresis: 100 });
+
+  const adviceAfter = async (spanMs: number, co2: number) => {
+    for (let round = 0; round < spanMs / EVERY_MS; round++) {
+      sender.measureAll({ co2: 1_200 }, { room: "hall", sensor: "east", everyMs: EVERY_MS });
+      sender.measureAll({ co2 }, { room: "hall", sensor: "west", everyMs: EVERY_MS });
+      await office.run(EVERY_MS);
+    }
+
+    const rooms = readers.map((pi) => pi.call<RoomDocument>("GET /v1/rooms/hall"));
+    return (await Promise.all(rooms)).map(({ advice }) => advice.length);
+  };
+
+  assert.deepEqual(await adviceAfter(6 * MINUTE_MS, 700), [0, 0]);
+  assert.deepEqual(await adviceAfter(MINUTE_MS, 900), [0, 0]);
+  assert.deepEqual(await adviceAfter(5 * MINUTE_MS, 900), [1, 1]);
+  assert.deepEqual(await adviceAfter(MINUTE_MS, 700), [1, 1]);
+  assert.deepEqual(await adviceAfter(MINUTE_MS, 500), [0, 0]);
+});
+
+test("a paused thermostat is not called solved while Pis restart in turn", async (context) => {
+  const { office, texts } = await meshOf(context, 3, ["alerts"]);
+  const byId = office.pis.toSorted((left, right) => (left.host.id < right.host.id ? -1 : 1));
+  const [announcer, heats, other] = byId as [MemoryPi, MemoryPi, MemoryPi];
+  const heater = { name: "heater", kind: "heating", platform: "relay", pin: 17 };
+  await heats.addDevices({ outputs: [heater] });
+  await heats.call(`PATCH /v1/thermostats/${heats.context.config.node.room}`, { mode: "heat" });
+  await office.run(7 * MINUTE_MS);
+
+  for (const pi of [announcer, other]) {
+    pi.kill();
+    await office.run(35 * SECOND_MS);
+    await pi.start();
+    await office.run(15 * SECOND_MS);
+  }
+  await office.run(6 * MINUTE_MS);
+
+  assert.equal(texts.filter((text) => text.includes("paused")).length, 1);
+});
