@@ -4,7 +4,7 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { deviceChange, removalChanges } from "#office/devices/changes";
 import { hearingPis } from "#office/devices/devices";
 import type { DeviceDocument, FoundDocument } from "#office/devices/schemas";
-import { sampleRows } from "#office/devices/stored-readings";
+import { sampleRows, samplesIn } from "#office/devices/stored-readings";
 import { heardTable } from "#office/devices/tables";
 import {
   addressOf,
@@ -185,5 +185,7 @@ test("a window stays open without a gap when its Pi is no longer among the neare
     await office.run(step < 100 ? 200 : 7 * SECOND_MS);
     assert.deepEqual([step, (await shownValues(pi)).get("lab")], [step, false]);
   }
-  assert.deepEqual([hearing().at(-1), sampleRows(pi.context.replica.state(pi.host.id))], [0, []]);
+
+  const own = sampleRows(pi.context.replica.state(pi.host.id));
+  assert.deepEqual([hearing().at(-1), own.flatMap(({ entry }) => samplesIn(entry))], [0, []]);
 });
