@@ -146,6 +146,7 @@ export class OutputPublisher {
       control instanceof OwnValve
         ? { state: status?.state, setpoint, isShifted, unit: control.unit }
         : undefined;
+    const nextChange = this.nextChange(control, checked, nowMs);
     const essence = JSON.stringify([
       [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
       [heard?.wallMs, heard?.isLost, state === "on" && isInNetwork(device) && listeners(context)],
@@ -160,6 +161,8 @@ export class OutputPublisher {
       ],
       [claim, mayRun, decision.setpoint, setpoint, isShifted, switchedApart],
       [limit, valve?.unit, heard?.modeId],
+      // The figures of a forecast can drift, so they wait for the next entry.
+      [nextChange.type, nextChange.to, nextChange.latest_at === undefined],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
@@ -185,7 +188,7 @@ export class OutputPublisher {
       ageMs,
       wallMs: Math.max(0, wallMs - ageMs),
       decision: receipt,
-      next: JSON.stringify(this.nextChange(control, checked, nowMs)),
+      next: JSON.stringify(nextChange),
       sent,
       request: request && {
         state: request.state,
@@ -219,7 +222,6 @@ export class OutputPublisher {
     if (result.ok) this.written = { essence, atMs: nowMs };
   }
 
-  /** The forecast only travels with a row that is written anyway, so it causes no entries. */
   private nextChange(control: OutputControl, checked: Checked, nowMs: Millis): NextChange {
     const { policy, facts, decision, atMs } = checked;
     return forecast({

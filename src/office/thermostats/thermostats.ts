@@ -29,7 +29,7 @@ import { officeWeek } from "../settings/week.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
 import { aimOf, headStartMs, nearerSetpoint, savingOf } from "./aim.ts";
 import { nextChangeDocument, nextChangeOfRoom } from "./next-changes.ts";
-import { isDoing, overrideIn, presentRow } from "./output-state.ts";
+import { isDoing, isRunning, overrideIn, presentRow } from "./output-state.ts";
 import type { ThermostatDocument, ThermostatWish } from "./schemas.ts";
 import {
   explainThermostat,
@@ -232,15 +232,29 @@ export class Thermostats {
       nowMs: this.nowMs(),
       degrees,
     });
-    return Object.assign(document, { because }, this.nextField(equipment, temperature));
+    return Object.assign(
+      document,
+      { because },
+      this.nextField(equipment, policy.mode, temperature),
+    );
   }
 
   /** The field `next` of a room's document, if its devices are waiting for something. */
   private nextField(
     equipment: Equipment,
+    mode: ThermostatMode,
     temperature: number | undefined,
   ): Pick<ThermostatDocument, "next"> {
-    const rows = allOwnDevices(equipment).flatMap((one) => presentRow(this.context, one) ?? []);
+    // A device that the mode doesn't use only matters while it runs.
+    const used = allOwnDevices({
+      heating: mode === "cool" ? [] : equipment.heating,
+      cooling: mode === "heat" ? [] : equipment.cooling,
+    });
+    const rows = allOwnDevices(equipment).flatMap((device) => {
+      const row = presentRow(this.context, device);
+      return row !== undefined && (used.includes(device) || isRunning(row)) ? row : [];
+    });
+
     const next = nextChangeOfRoom(rows, temperature);
     if (next === undefined) return {};
 

@@ -87,7 +87,7 @@ function changeOf(situation: Situation): NextChange {
       return endOfOverride(situation);
 
     case "window":
-      return { type: "window-closed", to };
+      return changeBehindWindow(situation) ?? { type: "window-closed", to };
     case "thermostat-off":
       return { type: "thermostat-turned-on", to };
     case "left-alone":
@@ -132,6 +132,17 @@ function changeOf(situation: Situation): NextChange {
     case "asked":
       return { type: "pi-answers" };
   }
+}
+
+/** Closing the window starts nothing if the thermostat's mode doesn't use the device anyway. */
+function changeBehindWindow(situation: Situation): NextChange | undefined {
+  const { thermostat } = situation.facts;
+  if (thermostat === undefined) return undefined;
+
+  const facts = { ...situation.facts, thermostat: { ...thermostat, isWindowOpen: false } };
+  const decision = decide(situation.policy, facts);
+  const isUnused = ["thermostat-off", "other-mode"].includes(decision.reason.type);
+  return isUnused ? changeOf({ ...situation, facts, decision }) : undefined;
 }
 
 /** Mentions the end of the longest run if it is near, and may come before the predicted event. */
