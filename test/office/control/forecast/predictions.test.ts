@@ -16,7 +16,10 @@ const ROUNDING_MS = SECOND_MS;
 
 const tenths = (min: number, max: number) =>
   fc.integer({ min: min * 10, max: max * 10 }).map((value) => value / 10);
-/** Whole numbers of checks, because the order of two events between the same checks is open. */
+/**
+ * Generates a duration in milliseconds, of up to `max` seconds. It is a multiple of the check
+ * interval, because two events within one interval can be handled in either order.
+ */
 const seconds = (max: number) =>
   fc.nat((max * SECOND_MS) / CHECK_MS).map((checks) => checks * CHECK_MS);
 
