@@ -23,8 +23,31 @@ export interface HttpReply {
 const REQUEST_MS_MAX = 10 * SECOND_MS;
 /** Longer replies are cut off. */
 const REPLY_BYTES_MAX = 256 * 1024;
-/** The codes of OpenSSL for a chain of certificates that ends at no trusted authority. */
-const UNKNOWN_AUTHORITY = /^(?:UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT_IN_CHAIN)/;
+
+/** The reason for a connection that the other side has ended without an answer. */
+export const CONNECTION_CLOSED = "connection closed unexpectedly";
+/**
+ * The reasons for the error codes of the system, OpenSSL and our client libraries. The phrases are
+ * those of diagnoses.json, repeated here so that small processes need not load the catalogues.
+ */
+const REASONS: readonly (readonly [code: RegExp, reason: string])[] = [
+  [/^ECONNREFUSED$/, "connection refused"],
+  [/^E(HOST|NET)(UNREACH|DOWN)$|^EADDRNOTAVAIL$/, "no route to host"],
+  [/^(ENOTFOUND|EAI_\w+|ETIMEOUT)$/, "host name not found"],
+  [/^ETIMEDOUT$|_TIMEOUT$/, "no answer"],
+  [/^E(PERM|ACCES)$/, "blocked by this Pi's firewall"],
+  [/^E(CONNRESET|CONNABORTED|CONNECTION|PIPE)$/, CONNECTION_CLOSED],
+  [/^UND_ERR_(SOCKET|RES_CONTENT_LENGTH_MISMATCH)$|^PEER_|^TRANSPORT_/, CONNECTION_CLOSED],
+  [/^HPE_/, "an invalid answer"],
+  [/^UNABLE_TO_(VERIFY|GET_ISSUER)|_IN_CHAIN$/, "this Pi does not trust its certificate authority"],
+  [/^DEPTH_ZERO_SELF_SIGNED/, "its certificate is self-signed, so this Pi does not trust it"],
+  [
+    /^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/,
+    "its certificate has expired, or this Pi's clock is wrong",
+  ],
+  [/^ERR_TLS_CERT_ALTNAME_INVALID$/, "its certificate is for a different host name"],
+  [/^ERR_SSL_|^EPROTO$/, "the TLS handshake failed, so this port may not use TLS"],
+];
 
 /** Some devices give these a length all the same, and undici then misses the body. */
 const WITHOUT_BODY: readonly number[] = [204, 304];
@@ -85,22 +108,12 @@ async function limitedText(body: AsyncIterable<Buffer>): Promise<string> {
   return fromUtf8(Buffer.concat(chunks)) ?? "";
 }
 
-/**
- * The reason of a failure in one line, without the address, which can contain a secret. Its phrases
- * are those of diagnoses.json, repeated here so that small processes need not load the catalogues.
- */
+/** The reason of a failure in one line, without the address, which can contain a secret. */
 export function reasonOf(error: unknown): string {
   const { name, code, message, cause } = error as NodeJS.ErrnoException;
   if (cause instanceof Error) return reasonOf(cause);
   if (name === "AbortError" || name === "TimeoutError") return "no answer";
-  if (code === "ECONNREFUSED") return "connection refused";
-  if (code === "EHOSTUNREACH" || code === "ENETUNREACH") return "no route to host";
-  if (code === "ETIMEDOUT" || code === "UND_ERR_CONNECT_TIMEOUT") return "no answer";
-  if (code === "UND_ERR_SOCKET" || code === "UND_ERR_RES_CONTENT_LENGTH_MISMATCH")
-    return "ECONNRESET";
-  if (code === "ENOTFOUND" || code === "EAI_AGAIN") return "host name not found";
-  if (UNKNOWN_AUTHORITY.test(code ?? "")) return "this Pi does not trust its certificate authority";
   // A numeric code, such as that of a DOMException, would tell the user nothing.
-  if (typeof code === "string") return code;
+  if (typeof code === "string") return REASONS.find(([codes]) => codes.test(code))?.[1] ?? code;
   return String(message ?? error).split("\n")[0] ?? "unknown reason";
 }

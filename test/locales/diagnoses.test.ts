@@ -75,8 +75,14 @@ test("an abort or a timeout counts as no answer, and a numeric code is never a r
 });
 
 test("the reasons of a failed connection are translated", () => {
-  const codes = "ECONNREFUSED EHOSTUNREACH ETIMEDOUT ENOTFOUND SELF_SIGNED_CERT_IN_CHAIN";
-  for (const code of codes.split(" ")) assert.ok(recogniseDiagnosis(reasonOf({ code })), code);
+  const codes = `
+    ECONNREFUSED EHOSTUNREACH EHOSTDOWN ETIMEDOUT ENOTFOUND ETIMEOUT ECONNRESET EPIPE ECONNECTION
+    UND_ERR_SOCKET PEER_CLOSED HPE_INVALID_CONSTANT ERR_SSL_WRONG_VERSION_NUMBER EPROTO EPERM
+    SELF_SIGNED_CERT_IN_CHAIN DEPTH_ZERO_SELF_SIGNED_CERT CERT_HAS_EXPIRED
+    ERR_TLS_CERT_ALTNAME_INVALID`;
+  for (const code of codes.trim().split(/\s+/)) {
+    assert.ok(recogniseDiagnosis(reasonOf({ code })), code);
+  }
 
   const found = fault("device-unreachable", { address: "192.0.2.5", reason: "no answer in 4 s" });
   assert.match(problemSentence(found, "pt"), /sem resposta em 4 s/);

@@ -5,6 +5,7 @@
 // time.
 
 import * as v from "valibot";
+import { CONNECTION_CLOSED } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { fault, isOfType } from "#base/problems/fault";
 import { FaultError, faultOfError } from "#base/problems/fault-error";
@@ -153,7 +154,7 @@ export class TasmotaActuator implements ActuatorDriver {
       const found = faultOfError(error);
       // With its HTTP API off, the plug takes the connection and ends it without a word.
       const isDropped =
-        isOfType(found, "device-unreachable") && found.figures.reason === "ECONNRESET";
+        isOfType(found, "device-unreachable") && found.figures.reason === CONNECTION_CLOSED;
       throw isDropped ? needsSetting("SetOption128 1") : error;
     });
     if (reply.body.includes(WITHOUT_LOG)) throw needsSetting("WebLog 2");

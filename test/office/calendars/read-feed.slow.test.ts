@@ -52,7 +52,7 @@ test("the reader's process fetches a feed, or says what is wrong without its add
     [() => read("/plug"), /unencrypted address/],
     [() => read("/file"), /unencrypted address/],
     // This server does not speak TLS.
-    [() => read("/feed", undefined, "webcal"), /ERR_SSL_/],
+    [() => read("/feed", undefined, "webcal"), /TLS handshake failed/],
   ] as const;
   for (const [attempt, says] of failures) {
     const text = JSON.stringify(await attempt());
