@@ -61,6 +61,16 @@ test("a heading gives the room, the kind and the unit", async () => {
     ["T_out", "6", "ignored"],
     ["temp_setpoint", "22", "ignored"],
     ["lights", "30", "ignored"],
+    ["0x00158d0001a2_humidity", "45", "0x00158d0001a2|humidity|%|assumed"],
+    ["open_space_window", "1", "Open space|contact|1 = closed|assumed"],
+    ["Temp window (°C)", "21", "Lab|temperature|°C|heading"],
+    ["Temperatura Cozinha (ºC)", "21", "Cozinha|temperature|°C|heading"],
+    ["Humidade relativa da sala de estar (%)", "45", "Sala de estar|humidity|%|heading"],
+    ["Temperatura exterior (ºC)", "12", "ignored"],
+    ["Janela Cozinha", "aberta", "Cozinha|contact|null|null"],
+    ["rel. Feuchte Küche [%]", "45", "Küche|humidity|%|heading"],
+    ["Fenster offen", "WAHR", "Lab|contact|1 = open|heading"],
+    ["Außentemperatur [°C]", "4", "ignored"],
   ]) {
     const { table } = await read("lab_export_20260324.csv", `date,${heading}\n${TIME},${cell}`);
     assert.deepEqual(table, [expected], heading);
@@ -94,6 +104,16 @@ test("a logger's title, separate dates and times, and bad cells don't stop a fil
     ],
   );
   assert.match(warnings.join(), /"ERR" on line 4/);
+});
+
+test("the rooms of a German or Portuguese sheet stay apart", async () => {
+  for (const heading of ["Zeit;Raum;Raumtemperatur", "Data;Sala;Temperatura"]) {
+    const { rows } = await read("a.csv", `${heading}\n${TIME};A;21,5\n${TIME};B;18`);
+    assert.deepEqual(
+      rows.map(({ room, value }) => `${room} ${value}`),
+      ["A 21.5", "B 18"],
+    );
+  }
 });
 
 test("the order of day and month is never guessed", async () => {
@@ -169,6 +189,8 @@ test("send and a recording read the same kinds and values", async () => {
     ["motion", "on", "motion", 1],
     ["window", "Open", "contact", 0],
     ["door", "closed", "contact", 1],
+    ["Tür", "geöffnet", "contact", 0],
+    ["movimento", "FALSO", "motion", 0],
   ] as const) {
     const { rows } = await read("a.csv", `time;room;kind;value\n${TIME};lab;${name};${text}`);
     assert.deepEqual([rows[0]?.kind, rows[0]?.value], [kind, value], `${name} ${text}`);

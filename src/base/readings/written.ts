@@ -6,15 +6,49 @@ import { isBooleanKind, isKind, KIND_NAMES, type Kind } from "./kind.ts";
 
 /** Other names of each kind, in lower case and without spaces or punctuation. */
 const OTHER_NAMES: { readonly [K in Kind]?: readonly string[] } = {
-  temperature: ["t", "temp", "tmp", "temperatur", "temperatura", "airtemperature"],
-  humidity: ["rh", "hum", "humid", "relativehumidity", "humidade", "luftfeuchtigkeit"],
-  pressure: ["press", "airpressure", "atmosphericpressure", "barometricpressure", "pressao"],
+  temperature: [
+    "t",
+    "temp",
+    "tmp",
+    "temperatur",
+    "temperatura",
+    "airtemperature",
+    "raumtemperatur",
+  ],
+  humidity: [
+    "rh",
+    "hum",
+    "humid",
+    "relativehumidity",
+    "humidade",
+    "luftfeuchtigkeit",
+    "luftfeuchte",
+    "feuchtigkeit",
+    "feuchte",
+  ],
+  pressure: [
+    "press",
+    "airpressure",
+    "atmosphericpressure",
+    "barometricpressure",
+    "pressao",
+    "luftdruck",
+  ],
   co2: ["carbondioxide", "eco2"],
   voc: ["vocindex"],
   sound: ["noise", "soundlevel", "soundpressure", "soundpressurelevel"],
-  light: ["illuminance", "illumination", "lux", "lightlevel"],
-  motion: ["pir", "movement", "presence", "occupancy", "occupied", "occupantpresence"],
-  contact: ["door", "window", "opening"],
+  light: ["illuminance", "illumination", "lux", "lightlevel", "luminosidade", "helligkeit"],
+  motion: [
+    "pir",
+    "movement",
+    "presence",
+    "occupancy",
+    "occupied",
+    "occupantpresence",
+    "movimento",
+    "bewegung",
+  ],
+  contact: ["door", "window", "opening", "porta", "janela", "tur", "fenster"],
   count: ["people", "persons", "occupants", "peoplecount", "occupantcount", "occupancycount"],
 };
 const KIND_BY_NAME = new Map(
@@ -22,13 +56,13 @@ const KIND_BY_NAME = new Map(
 );
 
 const NO_VALUE = /^(-*|\?|nan|na|#?n\/a|null|none|unknown|unavailable)$/i;
-const YES = /^(1([.,]0+)?|true|yes)$/;
-const NO = /^(0([.,]0+)?|false|no)$/;
+const YES = /^(1([.,]0+)?|true|yes|verdadeiro|sim|wahr|ja)$/;
+const NO = /^(0([.,]0+)?|false|no|falso|não|falsch|nein)$/;
 const ACTIVE = /^(on|detected|occupied|present|motion|active)$/;
 const INACTIVE = /^(off|clear|unoccupied|vacant|absent|no motion|inactive)$/;
 /** A contact that is "on" is open, as in Home Assistant. */
-const OPEN = /^(open|opened|on)$/;
-const CLOSED = /^(closed|close|shut|off)$/;
+const OPEN = /^(open|opened|on|abert[ao]|offen|geöffnet)$/;
+const CLOSED = /^(closed|close|shut|off|fechad[ao]|geschlossen)$/;
 
 const NUMBER_AND_UNIT = /^([+-]?[.,]?\d(?:[\d.,]*\d)?\.?(?:e[+-]?\d+)?)[\s,;]*([\p{L}%°].*)?$/iu;
 /** A unit has no digits, except for the exponent in µg/m3. */
@@ -56,6 +90,12 @@ export function kindOfName(name: string): Kind | undefined {
 /** Whether a text says that the sensor had no value, such as "", "NaN" or "unavailable". */
 export function isNoValue(text: string): boolean {
   return NO_VALUE.test(text.trim());
+}
+
+/** Whether a state is written like "1" or "true", which doesn't say whether a door is open. */
+export function isYesOrNo(text: string): boolean {
+  const word = text.trim().toLowerCase();
+  return YES.test(word) || NO.test(word);
 }
 
 /**

@@ -8,7 +8,8 @@ import { kindOfName } from "#base/readings/written";
 import { isRoomName, nameOfRoomKey, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { hasUnit } from "./units.ts";
 
-const WORD = /[\p{L}\p{M}]+|\d+|%/gu;
+/** Zigbee2MQTT names a new device after its address, such as 0x00158d0001a2b3c4. */
+const WORD = /0x[\da-f]+|[\p{L}\p{M}]+|\d+|%/gu;
 /** The most words in the name of a kind or a unit: "sound pressure level", "mm hg". */
 const PHRASE_WORDS_MAX = 3;
 const BRACKETS = /[([]([^)\]]*)[)\]]/g;
@@ -21,20 +22,29 @@ const KIND_BY_UNIT: readonly (readonly [RegExp, Kind])[] = [
   [/hpa\b/i, "pressure"],
 ];
 
+/** In "window_open" this word is a state, but "Open space" is a room. */
+const OPEN = /\b(open(?! (space|office|plan|area))|aberta|offen)\b ?/i;
+
 const wordList = (words: string) => new RegExp(`^(${words.replaceAll(" ", "|")})$`, "i");
 const FILLER = wordList(
   "indoor inside air ambient rel relative level value reading state status mean avg average " +
-    "current concentration sensor measured in of open",
+    "current concentration sensor measured in of interior relativa innen",
 );
 const FILE_FILLER = wordList("data export history log readings combined");
 /** Words that show that a column is not about a room's air, although it names a kind. */
 const OTHER_SUBJECTS: readonly (readonly [RegExp, string])[] = [
-  [wordList("out outdoor outdoors outside external weather bulb"), "outdoor measurement"],
-  [wordList("setpoint set target threshold offset calibration"), "a setting, not a measurement"],
+  [
+    wordList("out outdoor outdoors outside external weather bulb exterior au(ß|ss)en.*"),
+    "outdoor measurement",
+  ],
+  [
+    wordList("setpoint set target threshold offset calibration soll(wert|temperatur)?"),
+    "a setting, not a measurement",
+  ],
   [
     wordList(
       "dew dewpoint tdewpoint dpt vpd abs absolute slope ratio delta min max minimum maximum " +
-        "feels apparent heat chill",
+        "feels apparent heat chill orvalho taupunkt",
     ),
     "calculated from other values",
   ],
@@ -59,11 +69,12 @@ export interface Heading {
 
 /** Takes a name apart. If the kind is already `known`, its units are looked for. */
 export function readHeading(name: string, known: Kind | undefined): Heading {
-  const text = name.normalize("NFKC");
+  // Portuguese keyboards have the ordinal sign instead of the degree sign.
+  const text = name.replaceAll("º", "°").normalize("NFKC");
   const { kinds, before, after } = splitAtKinds(wordsIn(text));
   const byUnit = KIND_BY_UNIT.find(([unit]) => unit.test(text))?.[1];
   // In "motion_sensor_temperature", the last kind is the measured one.
-  const kind = known ?? kinds.at(-1) ?? byUnit;
+  const kind = known ?? byUnit ?? kinds.at(-1);
   if (kind === undefined) {
     const words = [...before, ...after];
     return { kind, unit: "", place: placeOf(words), doubt: doubtAbout(words, kind) };
@@ -75,7 +86,7 @@ export function readHeading(name: string, known: Kind | undefined): Heading {
   const rest = splitAtKinds(wordsIn(text.replace(bracket?.[0] ?? "", " ")));
   const tail = splitAtUnit(kind, rest.after);
   const words = [...rest.before, ...tail.words];
-  const isOpen = kind === "contact" && words.some((word) => /^open$/i.test(word));
+  const isOpen = kind === "contact" && OPEN.test(words.join(" "));
   const unit = isOpen ? "open" : (bracket?.[1] ?? tail.unit);
   return { kind, unit, place: placeOf(words), doubt: doubtAbout(words, kind) };
 }
@@ -147,7 +158,12 @@ export function isUnitOf(kind: Kind, text: string): boolean {
 }
 
 function placeOf(words: readonly string[]): string {
-  const place = words.filter((word) => !FILLER.test(word) && word !== "%").join(" ");
+  const named = words.filter((word) => !FILLER.test(word) && word !== "%").join(" ");
+  // In "Temperatura da sala de reuniões", only the first preposition is not part of the name.
+  const place = named
+    .replace(/^d[aeo] /i, "")
+    .replace(OPEN, "")
+    .trim();
   // "Room temperature" names no room, and "S1" is one of a room's sensors.
   return /^(room|s \d+)$/i.test(place) ? "" : place;
 }

@@ -2,16 +2,13 @@
 
 import { conversionOf } from "#base/readings/convert-unit";
 import { isPlausible, type Kind, UNITS, unitOf } from "#base/readings/kind";
-import { isNoValue, readValue } from "#base/readings/written";
+import { isNoValue, isYesOrNo, readValue } from "#base/readings/written";
 import { type LoggedValue, regularReadings } from "./changes.ts";
 import type { Corrections } from "./corrections.ts";
 import { type IgnoredSeries, type Meaning, meaningsOf, type UnitSource } from "./meanings.ts";
 import { CellError, quotedCell, type RecordedRow } from "./rows.ts";
 import type { Sheet, SheetCell } from "./sheet.ts";
 import { hasUnit, likelyUnit } from "./units.ts";
-
-/** States that don't say by themselves whether a door is open. */
-const PLAIN_STATE = /^(\d|true|false|yes|no$)/i;
 
 interface PlayedColumn {
   readonly name: string;
@@ -138,7 +135,7 @@ function readCell({ kind, stated }: Meaning, { atMs, line, text }: SheetCell): R
     return { atMs, line, text, value: undefined, unit: "", mistake: written?.error };
 
   const { value, unit } = written.value;
-  const isInverted = kind === "contact" && stated?.unit === "open" && PLAIN_STATE.test(text);
+  const isInverted = kind === "contact" && stated?.unit === "open" && isYesOrNo(text);
   return { atMs, line, text, value: isInverted ? 1 - value : value, unit, mistake: undefined };
 }
 
@@ -148,7 +145,7 @@ function chooseUnit(
   cells: readonly ReadCell[],
   median: number,
 ): ChosenUnit | undefined {
-  if (kind === "contact" && cells.some(({ text }) => PLAIN_STATE.test(text))) {
+  if (kind === "contact" && cells.some(({ text }) => isYesOrNo(text))) {
     const from = stated?.from ?? "assumed";
     return { unit: stated?.unit === "open" ? "1 = open" : "1 = closed", from };
   }

@@ -9,7 +9,7 @@ import { type DateOrder, isClock, isTime, offsetOfHeading, parseTime } from "./t
 const TIME_HEADING = /time|date|last_changed|unix|epoch|^ts$/i;
 /** The headings of columns that say something about a row's values. */
 const ROLES = {
-  room: /^(rooms?|location|area|zone)([ _]?(name|id))?$/i,
+  room: /^(rooms?|location|area|zone|sala|raum)([ _]?(name|id))?$/i,
   sensor: /^((sensor|device)([ _]?(name|id))?|name)$/i,
   entity: /^entity[ _]?id$/i,
   kind: /^(kind|type|measurement|metric|quantity)$/i,
