@@ -61,6 +61,16 @@ test("every reference can be resolved", () => {
   for (const [, name = ""] of refs) assert.ok(name in description.components.schemas, name);
 });
 
+test("only documents have names, and the rule of a single field has none", () => {
+  for (const [name, schema] of Object.entries(description.components.schemas)) {
+    assert.doesNotMatch(
+      JSON.stringify(schema),
+      /^\{"type":"(integer|number|string|boolean)"/,
+      name,
+    );
+  }
+});
+
 test("the headers for creating and for conditional changes are described", () => {
   for (const { method, path, status, location, versionOf } of routes) {
     const { responses, parameters = [] } = description.paths[path]?.[method.toLowerCase()] ?? {};

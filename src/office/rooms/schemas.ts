@@ -41,7 +41,10 @@ export const roomReadingSchema = v.object({
   node: nodeId,
   at: time,
   age_s: v.number(),
-  stale: described(v.boolean(), "Whether the reading is too old to be trusted."),
+  stale: described(
+    v.boolean(),
+    "Whether the reading is too old to be trusted. If so, `value` is only the last known value.",
+  ),
   simulated: v.boolean(),
   mounted_on: optionalField(word(["window", "door"]), "What a contact sensor is mounted on."),
 });

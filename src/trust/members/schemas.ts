@@ -51,7 +51,7 @@ export const newJoinCodeSchema = v.object({
 export type NewJoinCodeDocument = v.InferOutput<typeof newJoinCodeSchema>;
 
 const USES_RANGE = `Enter a whole number from 1 to ${USES_MAX}.`;
-export const usesSchema = v.pipe(
+export const usesField = v.pipe(
   v.number(USES_RANGE),
   v.integer(USES_RANGE),
   v.minValue(1, USES_RANGE),
@@ -61,7 +61,7 @@ export const usesSchema = v.pipe(
 export const newJoinCodeBody = v.pipe(
   v.strictObject({
     uses: optionalField(
-      usesSchema,
+      usesField,
       "The number of Pis that can join with this code. Defaults to 1.",
     ),
     expires_at: optionalField(

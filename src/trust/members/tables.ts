@@ -11,7 +11,7 @@ import { keyOfParts, nodeKey, textKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { EXAMPLE_ID, ID_PATTERN } from "#office/access/schemas";
 import { creationSchema, EXAMPLE_CREATION } from "#office/access/tables";
-import { usesSchema } from "./schemas.ts";
+import { usesField } from "./schemas.ts";
 
 /**
  * A removal lists members by this many characters from the end of their ids, because complete ids
@@ -33,7 +33,7 @@ export const joinCodeTable = lwwMap({
       v.string(),
       v.check((text) => parseNodeId(text) !== undefined),
     ),
-    uses: usesSchema,
+    uses: usesField,
     expiresMs: v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX)),
     created: creationSchema,
   }),
