@@ -98,7 +98,7 @@ test("calendars and integrations trust the system's authorities, and use the pro
     return (await reply?.text()) ?? "";
   };
   assert.match(await check("web.lab.example"), /"bookings": ?0/);
-  assert.match(await check("false.example"), /ALTNAME/);
+  assert.match(await check("false.example"), /certificate is for a different host name/);
   assert.match(await check("dropped.example"), /proxy in https_proxy failed: no answer/);
   assert.match(await check("blocked.example"), /https_proxy refused the request with HTTP 403/);
 });
