@@ -8,6 +8,7 @@
 import * as v from "valibot";
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
+import { asSentence } from "#base/text/as-sentence";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { timeOnDay } from "#base/time/week";
 import type { Feature, FeatureContext } from "#feature/feature";
@@ -89,7 +90,7 @@ export const calendarsFeature: Feature<Calendars> = {
       run: async ({ body: { address } }, { fetcher }: Calendars) => {
         const answer = await fetcher.readFeed({ ...fetcher.query(), address });
         if (!answer.ok) {
-          throw new Refused(422, `This Pi can't read the calendar. ${answer.error}`);
+          throw new Refused(422, `This Pi can't read the calendar. ${asSentence(answer.error)}`);
         }
         return { bookings: answer.value?.count ?? 0, skipped: answer.value?.skipped ?? 0 };
       },
