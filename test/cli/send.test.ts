@@ -48,17 +48,7 @@ test("a line has the missing arguments, or JSON", () => {
   assert.deepEqual(parseLine("-4", given), expected);
   assert.deepEqual(parseLine('{"value":-4,"unit":"F"}', { ...given, unit: "K" }), expected);
 
-  for (const bad of [
-    "21,5,5",
-    "20 21",
-    "0x10",
-    "NaN",
-    "1e999",
-    "true",
-    "null",
-    "{",
-    '{"value":1,"rom":1}',
-  ]) {
+  for (const bad of ["21,5,5", "20 21", "0x10", "1e999", "true", "{", '{"value":1,"rom":1}']) {
     assert.equal(parseLine(bad, given).ok, false, bad);
   }
 });
@@ -86,6 +76,16 @@ test("bad and refused lines are reported by number, and the others keep their or
     'line 4: "oops" is not a number. Enter a value such as 21.5.',
     "line 6: unlucky",
   ]);
+});
+
+test("a line without a value is skipped, as in a CSV file, and is not a failure", async () => {
+  const missing = ["NaN", "unavailable", "None", "n/a", '{"value":null}', '{"value":"unknown"}'];
+  const { values, counts, warnings } = await pipe([`1\n${missing.join("\n")}\n2\n`], () => false);
+
+  assert.deepEqual(values, [1, 2]);
+  assert.deepEqual(counts, { sent: 2, failed: 0 });
+  assert.equal(warnings.length, missing.length);
+  assert.deepEqual(parseLine("lab temperature nan", {}), { ok: true, value: undefined });
 });
 
 test("a fast pipe needs few requests, and loses nothing to a rate limit", async () => {

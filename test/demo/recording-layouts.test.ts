@@ -196,7 +196,7 @@ test("send and a recording read the same kinds and values", async () => {
     assert.deepEqual([rows[0]?.kind, rows[0]?.value], [kind, value], `${name} ${text}`);
 
     const sent = parseLine(`lab ${name} ${text}`, {});
-    assert.ok(sent.ok, `${name} ${text}`);
+    assert.ok(sent.ok && sent.value !== undefined, `${name} ${text}`);
     const converted = convertUnit(kind, Number(sent.value.value), sent.value.unit ?? "");
     assert.deepEqual([sent.value.room, sent.value.kind, converted], ["lab", kind, value]);
   }

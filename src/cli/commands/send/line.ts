@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { isBooleanKind, KIND_NAMES } from "#base/readings/kind";
-import { kindOfName, readValue } from "#base/readings/written";
+import { isNoValue, kindOfName, readValue } from "#base/readings/written";
 import { err, ok, type Result } from "#base/result";
 import { parseJson } from "#base/text/json";
 import { unknownName } from "#base/text/nearest";
@@ -19,13 +19,16 @@ const QUOTED = /(?<!\S)(["'])(.+?)\1(?!\S)/g;
 const WORD = /[^\s,;:=]+/g;
 const OUTER_SEPARATORS = /^[\s,;:=]+|[\s,;:=]+$/g;
 
-/** Parses a JSON object, or the words of `ROOM KIND VALUE [UNIT]` that are not given. */
-export function parseLine(text: string, given: GivenFields): Result<SentReading> {
+/**
+ * Parses a JSON object, or the words of `ROOM KIND VALUE [UNIT]` that are not given. The value is
+ * undefined if the line says that the sensor had no reading, for example with "NaN" or null.
+ */
+export function parseLine(text: string, given: GivenFields): Result<SentReading | undefined> {
   if (text.startsWith("{")) return parseObject(text, given);
 
   // A script may quote its words, as on the command line.
   const line = text.replace(QUOTED, "$2");
-  if (given.kind !== undefined) return parseValue(line, given);
+  if (given.kind !== undefined) return parseOptionalValue(line, given);
 
   const words = [...line.matchAll(WORD)];
   const span = (from: number, to: number) =>
@@ -41,7 +44,8 @@ export function parseLine(text: string, given: GivenFields): Result<SentReading>
     if (start === undefined) continue;
 
     const room = given.room ?? span(0, start);
-    return parseValue(span(end, words.length), { ...given, room, kind: span(start, end) });
+    const kind = span(start, end);
+    return parseOptionalValue(span(end, words.length), { ...given, room, kind });
   }
 
   const form = `${given.room === undefined ? "ROOM " : ""}KIND VALUE [UNIT]`;
@@ -63,14 +67,20 @@ export function parseValue(text: string, given: GivenFields): Result<SentReading
   return checked({ ...given, kind, value, unit: written.value.unit || given.unit });
 }
 
-function parseObject(text: string, given: GivenFields): Result<SentReading> {
+function parseOptionalValue(text: string, given: GivenFields): Result<SentReading | undefined> {
+  return isNoValue(text) ? ok(undefined) : parseValue(text, given);
+}
+
+function parseObject(text: string, given: GivenFields): Result<SentReading | undefined> {
   const own = parseJson(text);
   if (!own) return err("This line isn't valid JSON. Each JSON object must be on a single line.");
 
   const fields: GivenFields & { readonly value?: unknown } = { ...given, ...own };
+  if (fields.value === null) return ok(undefined);
+
   const kind = kindOfName(String(fields.kind)) ?? fields.kind;
   if (typeof fields.value === "string" && typeof kind === "string") {
-    return parseValue(fields.value, fields);
+    return parseOptionalValue(fields.value, fields);
   }
   return checked({ ...fields, kind });
 }

@@ -7,7 +7,7 @@ import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import { ApiError } from "../../client.ts";
 import { type GivenFields, parseLine, type SentReading } from "./line.ts";
 
-/** So many readings fit into the body of one request. */
+/** The number of readings that fit into the body of one request. */
 const BATCH_LINES_MAX = 100;
 /** With about this many lines waiting, the script has to wait too. */
 const WAITING_LINES_MAX = 10_000;
@@ -69,6 +69,9 @@ export class ReadingStream {
 
       const parsed = parseLine(text, given);
       if (!parsed.ok) return this.fail(number, parsed.error);
+      if (parsed.value === undefined) {
+        return this.deps.warn(`line ${number}: This line was skipped, because it has no value.`);
+      }
 
       const line: Line = { number, reading: parsed.value, readMs: clock.monotonicMs() };
       if (!waiting.write(line)) input.pause();
