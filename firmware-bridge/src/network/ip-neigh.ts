@@ -1,5 +1,5 @@
 import { parseMac } from "#base/mac";
-import { isContainerInterface } from "#base/network/container-interface";
+import { isContainerInterface } from "#base/network/interface-kinds";
 import { diagnose } from "#base/problems/diagnoses";
 import { SECOND_MS } from "#base/time/time";
 import { runTool, ToolMissing } from "../run-tool.ts";

@@ -4,7 +4,7 @@ import { networkInterfaces } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { canonicalAddress, firstAddress, isLinkLocal } from "#base/ip";
 import type { Log } from "#base/log";
-import { parseMac } from "#base/mac";
+import { lanMac } from "#base/network/interface-kinds";
 import { createIpNeigh, type InterfaceList, isWatched } from "./ip-neigh.ts";
 import { createMakers } from "./makers.ts";
 import type { LocalNetworks, OwnAddress } from "./port.ts";
@@ -128,7 +128,12 @@ export function ownAddresses(
 
       const prefix = Number(cidr.split("/")[1]);
       const subnet = `${canonicalAddress(firstAddress(address, prefix) ?? address)}/${prefix}`;
-      found.push({ interface: name, mac: parseMac(mac), ip: canonicalAddress(address), subnet });
+      found.push({
+        interface: name,
+        mac: lanMac(name, mac),
+        ip: canonicalAddress(address),
+        subnet,
+      });
     }
   }
   return found;

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { networkInterfaces } from "node:os";
 import { type Address, addressOf, splitListen } from "../id.ts";
 import { isInSubnet } from "../ip.ts";
-import { parseMac } from "../mac.ts";
+import { lanMac } from "./interface-kinds.ts";
 
 /** Gets each server just before it listens, so that one filter can protect all ports. */
 export const OPENING_SERVERS = channel("watercooler.opening-servers");
@@ -86,10 +86,11 @@ export function isOnOwnNetwork(ip: string): boolean {
   return machineAddresses().some(({ cidr }) => isInSubnet(ip, cidr ?? ""));
 }
 
-/** Like `isOnOwnNetwork`, but without VPNs, whose interfaces have no MAC address. */
+/** Like `isOnOwnNetwork`, but without VPNs. */
 export function isOnOwnLan(ip: string): boolean {
-  const lans = machineAddresses().filter(({ mac }) => parseMac(mac) !== undefined);
-  return lans.some(({ cidr }) => isInSubnet(ip, cidr ?? ""));
+  return Object.entries(networkInterfaces()).some(([name, infos = []]) =>
+    infos.some(({ mac, cidr }) => lanMac(name, mac) !== undefined && isInSubnet(ip, cidr ?? "")),
+  );
 }
 
 /**

@@ -3,7 +3,7 @@
 import { networkInterfaces } from "node:os";
 import { splitListen } from "#base/id";
 import { isLinkLocal } from "#base/ip";
-import { isContainerInterface } from "#base/network/container-interface";
+import { isContainerInterface, lanMac } from "#base/network/interface-kinds";
 import { textOrEmpty } from "#base/optional-file";
 import type { Config } from "#config/config";
 import { type Finding, fine, warning } from "../finding.ts";
@@ -15,7 +15,6 @@ import type { Packet } from "./rules.ts";
 const HTTP_PORT = 80;
 const MDNS = { protocol: "udp", port: 5353, destination: "224.0.0.251" } as const;
 /** Tunnels have no hardware address. A firewall may close them on purpose. */
-const NO_MAC = "00:00:00:00:00:00";
 
 export type FirewallConfig = Pick<Config, "mesh" | "api" | "isInstalled">;
 
@@ -146,7 +145,8 @@ function packetsTo({ mesh, api, isInstalled }: FirewallConfig, network: LocalNet
 export function localNetworks(): readonly LocalNetwork[] {
   return Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
     addresses.flatMap(({ family, mac, address, cidr }) => {
-      const isLocal = mac !== NO_MAC && !isContainerInterface(device) && !isLinkLocal(address);
+      const isLocal =
+        lanMac(device, mac) !== undefined && !isContainerInterface(device) && !isLinkLocal(address);
       return family === "IPv4" && isLocal && cidr !== null ? { device, subnet: cidr } : [];
     }),
   );

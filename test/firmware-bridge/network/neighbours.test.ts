@@ -77,6 +77,8 @@ test("a Pi scans no loopback, link-local range or VPN, and IPv6 belongs to its I
     eth0: [at("10.20.30.41/22"), at("fd12::4/64"), at("fe80::1/64")],
     wg0: [at("10.8.0.2/24", "00:00:00:00:00:00")],
     tun0: [at("10.9.0.2/32")],
+    ztks57xvrq: [at("10.147.17.2/24")],
+    tap0: [at("10.10.0.2/24")],
   };
   const subnets = ownSubnets(ownAddresses([], machine));
   assert.deepEqual(

@@ -1,3 +1,7 @@
+// Tells the interfaces of a real local network from those of containers and VPNs.
+
+import { parseMac } from "../mac.ts";
+
 /** As Docker, Home Assistant, Podman, Kubernetes, LXD, libvirt and other hypervisors name them. */
 const CONTAINER_INTERFACES: readonly RegExp[] = [
   /^(?:docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|hassio$)/,
@@ -5,7 +9,15 @@ const CONTAINER_INTERFACES: readonly RegExp[] = [
   /^(?:vmnet\d|vboxnet\d|bridge1\d\d$)/,
 ];
 
+/** VPNs that emulate Ethernet: ZeroTier on Linux and macOS, OpenVPN, Hamachi and SoftEther. */
+const ETHERNET_VPN = /^(?:zt|feth\d|tap\d|ham\d|vpn_)/;
+
 /** Whether a network interface leads to containers or virtual machines on this machine. */
 export function isContainerInterface(name: string): boolean {
   return CONTAINER_INTERFACES.some((pattern) => pattern.test(name));
+}
+
+/** The MAC address of an interface. Undefined for a VPN, even if the VPN has made one up. */
+export function lanMac(name: string, mac: string): string | undefined {
+  return ETHERNET_VPN.test(name) ? undefined : parseMac(mac);
 }
