@@ -10,6 +10,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { type Device, officeDevices } from "../devices/devices.ts";
 import { deviceTable } from "../devices/tables.ts";
+import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeName, roomOfNode } from "../nodes/nodes.ts";
 import { piTable } from "../nodes/tables.ts";
 import { FIRST_RULE_KEY } from "../settings/shared/ready-rules.ts";
@@ -114,9 +115,18 @@ export function checkNameIsFree(wanted: KnownRoom, all: readonly KnownRoom[]): v
 
 /** The key for a new room. A deleted room in the same place passes on its key and its history. */
 export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): string {
+  const { replica, self, clock } = rooms.context;
   const taken = new Set(rooms.known().map(({ room }) => room));
-  const formerPlace = (key: string) => roomTable.get(rooms.context.replica, key) ?? {};
-  return freeKey(name, place, (key) => !taken.has(key) && !contradicts(formerPlace(key), place));
+  const former = (key: string) => roomTable.get(replica, key);
+  const isFree = (key: string) => !taken.has(key) && !contradicts(former(key) ?? {}, place);
+  const key = freeKey(name, place, isFree);
+
+  // Pis that are out of reach may be giving the same key to a room on another floor.
+  const isPartitioned = unreachedNodes(replica, self, clock.monotonicMs()).length > 0;
+  const lacksFloor = key === freeKey(name, place, () => true);
+  if (!place.floor || !isPartitioned || !lacksFloor || former(key) !== undefined) return key;
+
+  return freeKey(name, place, (other) => other !== key && isFree(other));
 }
 
 /** The changes that add a room. It inherits nothing but the history from an earlier one. */

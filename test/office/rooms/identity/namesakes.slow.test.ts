@@ -71,6 +71,25 @@ for (const [field, first, second, keys] of [
   });
 }
 
+test("kitchens that are added on two floors during a partition stay apart", async (context) => {
+  const office = new MemoryOffice(context);
+  const one = await addPi(office, "one-pi", { room: "hall" });
+  const two = await addPi(office, "two-pi", { room: "hall" });
+  await office.run(10 * SECOND_MS);
+  const heal = office.partition([one], [two]);
+  await office.run(MINUTE_MS);
+  await one.call("POST /v1/rooms", { name: "Kitchen", floor: "1" });
+  await two.call("PUT /v1/devices/heater", { ...HEATER, room: "Kitchen, floor 2" });
+  heal();
+  await office.run(2 * MINUTE_MS);
+
+  assert.deepEqual(await labels(one), {
+    hall: "Hall",
+    "kitchen-floor-1": "Kitchen (floor 1)",
+    "kitchen-floor-2": "Kitchen (floor 2)",
+  });
+});
+
 test("a room keeps its key and target when its Pi's file gets a place", async (context) => {
   const office = new MemoryOffice(context);
   const one = await addPi(office, "one-pi", { room: "kitchen" });
