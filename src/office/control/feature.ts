@@ -21,9 +21,9 @@ import { permission } from "#feature/permission";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
+import { roomsFeature } from "../rooms/feature.ts";
 import { mayUseRoom } from "../rooms/permissions.ts";
 import type { RoomView } from "../rooms/views.ts";
-import { settingsFeature } from "../settings/feature.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { needsCooling } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
@@ -64,12 +64,11 @@ export const controlFeature: Feature<Control> = {
   problems: ({ actuators }, { use }) => actuatorProblems(actuators.all(), use(devicesFeature)),
   create(context) {
     const { use } = context;
-    const settings = use(settingsFeature);
     const thermostats = use(thermostatsFeature);
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
     const isTooWarm = (room: RoomView) => needsCooling(thermostats, room);
     const advice = context.run(new Advice(context, timeIn, isTooWarm));
-    context.run({ faults: () => ruleFaults(settings.now.rules, context) });
+    context.run({ faults: () => ruleFaults(use(roomsFeature).adviceRules(), context) });
     context.run(new ServedActuators(context));
     return { actuators: new Actuators(context), advice };
   },

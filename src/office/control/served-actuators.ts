@@ -24,7 +24,6 @@ import { targetTable } from "../rooms/tables.ts";
 import { lastModeChoice, roomsOf } from "../rooms/targets/equipment.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
-import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { rulesFor } from "../thermostats/shared/actuator-rules.ts";
 import {
@@ -298,7 +297,7 @@ export class ServedActuators implements Service {
     const { kind, safe, maxRunTimeMs, minRunTimeMs, minOffTimeMs } = own.device.config;
     const { id, pi } = device;
     const room = this.roomOf(device);
-    const all = rulesFor({ name: id, kind, room }, use(settingsFeature).now.rules);
+    const all = rulesFor({ name: id, kind, room }, use(roomsFeature).adviceRules());
     const rules = all.slice(0, RULES_MAX).map(conditionOf);
     if (all.length > RULES_MAX) {
       counters.reached(fault("too-many-rules", { device: device.name, most: RULES_MAX }));

@@ -4,7 +4,6 @@ import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { FullRoomView, KnownRoom, LaterRoomFacts, RoomView } from "../rooms/views.ts";
-import { settingsFeature } from "../settings/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
 /** Returns a function that gives the facts of later features. It runs often: keep it cheap. */
@@ -14,7 +13,7 @@ function factsIn(
 ): (room: RoomView) => LaterRoomFacts {
   const adviceIn = use(controlFeature).advice.textsFor(rooms);
   const calendars = use(calendarsFeature);
-  const rules = use(settingsFeature).now.rules;
+  const rules = use(roomsFeature).adviceRules();
   return (room) => ({
     advice: adviceIn(room.room),
     calendar: calendars.stateOf(room),

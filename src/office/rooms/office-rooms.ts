@@ -2,6 +2,7 @@ import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
 import type { Metric, MetricScope, Service } from "#base/service";
 import { nameOfRoomKey } from "#base/text/room-name";
+import type { AdviceRule } from "#config/shared/advice-rule";
 import type { FeatureContext } from "#feature/feature";
 import { devicesFeature } from "../devices/feature.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
@@ -15,6 +16,7 @@ import type { OfficeNow } from "./current-rooms.ts";
 import { CurrentRooms } from "./current-rooms.ts";
 import { DoorCounter } from "./door-counter.ts";
 import { RoomDirectory, roomDetails } from "./identity/room-details.ts";
+import { RuleRooms } from "./identity/rule-rooms.ts";
 import { computationsMetric, readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
 import { recordedRooms } from "./room-life.ts";
 import type { RoomRule } from "./room-rule.ts";
@@ -36,6 +38,7 @@ export class Rooms implements Service {
   readonly directory: RoomDirectory;
   readonly current: CurrentRooms;
   private readonly nodes: Nodes;
+  private readonly ruleRooms = new RuleRooms(this);
   /** Cached until an entry changes it. */
   private order: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
 
@@ -81,6 +84,11 @@ export class Rooms implements Service {
   nameOf(room: string): string {
     const label = labelsIn(this.known()).get(room);
     return label ?? this.orderNow().details.get(room)?.name ?? nameOfRoomKey(room);
+  }
+
+  /** The office's rules for advice and switching, each with the key of its room. */
+  adviceRules(): readonly AdviceRule[] {
+    return this.ruleRooms.resolve(this.context.use(settingsFeature).now.rules);
   }
 
   /** The kinds of which a room has readings. This computes no room. */

@@ -68,7 +68,9 @@ export function limitsOf(rules: readonly AdviceRule[], { temperatures, co2 }: Ai
 /** The limits of a room now. An unknown room has those of the office. */
 export function limitsIn(thermostats: Thermostats, room: string): ComfortLimits {
   const { use } = thermostats.context;
-  const rules = use(settingsFeature).now.rules.filter((rule) => (rule.room ?? room) === room);
+  const rules = use(roomsFeature)
+    .adviceRules()
+    .filter((rule) => (rule.room ?? room) === room);
   const co2 = use(roomsFeature).targets.get(room, "co2");
   return limitsOf(rules, {
     temperatures: setpointsIn(thermostats, room),

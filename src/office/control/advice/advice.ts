@@ -11,7 +11,6 @@ import { nodesFeature } from "../../nodes/feature.ts";
 import { roomRules } from "../../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import type { RoomView, TargetView } from "../../rooms/views.ts";
-import { settingsFeature } from "../../settings/feature.ts";
 import {
   AdviceHistory,
   type Advised,
@@ -83,7 +82,7 @@ export class Advice {
   /** Returns the evaluation, after updating it for the current rules, devices and targets. */
   private current(): Evaluation {
     const { replica, use } = this.context;
-    const rules = use(settingsFeature).now.rules;
+    const rules = use(roomsFeature).adviceRules();
     if (this.evaluation?.rules !== rules) this.evaluation = this.begin(rules);
 
     const { evaluation } = this;

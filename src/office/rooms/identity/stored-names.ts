@@ -66,7 +66,10 @@ export function withRoomKeys(
   });
 }
 
-/** The rules that were written before their room, and whose room these changes add. */
+/**
+ * Stores the key in rules that were written before their room. This happens with any edit of a
+ * room, because the edit may rename that room or add a namesake.
+ */
 export function waitingRules(changes: readonly Change[], office: Rooms): Change[] {
   const written = new Set(changes.map(({ key }) => key));
   if (![...written].some((key) => roomTable.has(key))) return [];
@@ -80,7 +83,7 @@ export function waitingRules(changes: readonly Change[], office: Rooms): Change[
     const { room: text } = value;
     if (typeof text !== "string" || keys.has(roomKey(text)) || office.isDeleted(text)) return [];
 
-    const room = findRoom(text, rooms);
+    const room = findRoom(text, office.known()) ?? findRoom(text, rooms);
     return room === undefined ? [] : { key: entryKey, value: { value: { ...value, room } } };
   });
 }

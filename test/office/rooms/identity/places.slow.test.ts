@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { MINUTE_MS } from "#base/time/time";
+import type { ActuatorDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { settingsFeature } from "#office/settings/feature";
 import { MemoryOffice } from "../../../support/memory-office.ts";
@@ -86,5 +88,26 @@ test("a rule finds the room that is added after it", async (context) => {
   await pi.call("POST /v1/rules", rule);
   await pi.call("POST /v1/rooms", { name: "Pantry", building: "Boston" });
 
+  assert.ok(pi.use(settingsFeature).now.rules.some(({ room }) => room === "pantry-boston"));
+});
+
+test("a rule applies to the room that a Pi brings along later, also after a rename", async (context) => {
+  const pi = await officeWith(context);
+  await pi.call("POST /v1/rules", { room: "Pantry", kind: "co2", above: 900, switch: "fan" });
+  const node = { name: "pantry-pi", room: "Pantry", building: "Boston" };
+  const added = await pi.office.add(node.name, "", JSON.stringify({ node }));
+  await added.call("PUT /v1/devices/fan", {
+    platform: "simulated_switch",
+    name: "Fan",
+    kind: "ventilation",
+  });
+
+  await added.call("PUT /v1/devices/air", { platform: "push", name: "Air" });
+  await added.call("POST /v1/readings", { sensor: "air", kind: "co2", value: 1_500 });
+  await pi.office.run(MINUTE_MS);
+  const [fan] = await pi.call<ActuatorDocument[]>("GET /v1/actuators");
+  assert.deepEqual([fan?.room, fan?.desired], ["pantry-boston", "on"]);
+
+  await pi.call("PATCH /v1/rooms/Pantry", { name: "Store" });
   assert.ok(pi.use(settingsFeature).now.rules.some(({ room }) => room === "pantry-boston"));
 });

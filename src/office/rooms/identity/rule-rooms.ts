@@ -1,0 +1,39 @@
+// A rule can be written before its room exists, and then has the room's name instead of its key.
+// The two differ if a Pi or a script later adds the room in a building, as in `pantry-boston`.
+
+import type { AdviceRule } from "#config/shared/advice-rule";
+import { findRoom } from "../find-room.ts";
+import type { KnownRoom } from "../views.ts";
+
+interface KnownRooms {
+  known(): readonly KnownRoom[];
+  isDeleted(key: string): boolean;
+}
+
+/** Finds the rooms of rules. */
+export class RuleRooms {
+  private written: readonly AdviceRule[] = [];
+  private known: readonly KnownRoom[] = [];
+  private resolved: readonly AdviceRule[] = [];
+
+  constructor(private readonly rooms: KnownRooms) {}
+
+  /** The rules with the keys of their rooms. It is the same array until a rule or key changes. */
+  resolve(written: readonly AdviceRule[]): readonly AdviceRule[] {
+    if (written.every(({ room }) => room === undefined)) return written;
+
+    const known = this.rooms.known();
+    if (written === this.written && known === this.known) return this.resolved;
+
+    const resolved = written.map((rule) => {
+      if (rule.room === undefined || this.rooms.isDeleted(rule.room)) return rule;
+      return { ...rule, room: findRoom(rule.room, known) ?? rule.room };
+    });
+    const hasMoved = resolved.some(({ room }, at) => room !== this.resolved[at]?.room);
+    if (written !== this.written || hasMoved) this.resolved = resolved;
+
+    this.written = written;
+    this.known = known;
+    return this.resolved;
+  }
+}
