@@ -4,7 +4,7 @@
 import { isIP, isIPv4 } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces, uptime } from "node:os";
 import { isInSubnet, isLinkLocal } from "#base/ip";
-import { isContainerInterface } from "#base/network/container-interface";
+import { isContainerInterface } from "#base/network/interface-kinds";
 import { machineAddresses } from "#base/network/listen";
 import { textOrEmpty } from "#base/optional-file";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";

@@ -16,6 +16,7 @@ import {
   hearingPis,
   listeningPis,
   officeDevices,
+  reachOf,
   reportingPis,
 } from "./devices.ts";
 import {
@@ -40,6 +41,7 @@ const assignments = ofTables([heardTable, pushedTable, frequentTable, unreachedT
 export class Devices implements Service {
   /** When a device was last edited or the working Pis last changed, monotonic. */
   changedMs: Millis = -Infinity;
+  private hasLeft = false;
   private readonly listeners: (() => void)[] = [];
   private own: readonly Device[] = [];
   /** The facts from which `own` was computed. */
@@ -81,6 +83,19 @@ export class Devices implements Service {
   served(): readonly Device[] {
     const blocked = blockedDevices(this.context.replica);
     return this.own.filter(({ id }) => !blocked.has(id));
+  }
+
+  /** Whether this node is a laptop that has left the office. */
+  get hasLeftOffice(): boolean {
+    return this.hasLeft;
+  }
+
+  /**
+   * A node that has left the office serves no device in the network, because strangers may have
+   * their addresses. This takes effect with the next poll.
+   */
+  setLeftOffice(whereabouts: { readonly hasLeft: boolean }): void {
+    this.hasLeft = whereabouts.hasLeft;
   }
 
   /** The Pis that serve a device, in their order. */
@@ -134,16 +149,18 @@ export class Devices implements Service {
       working: [...pis].join(),
       assignments: assignments(replica),
       offline: offline.join(),
+      hasLeft: this.hasLeft,
     };
     const hasChanged = (part: keyof typeof basis) => basis[part] !== this.basis[part];
-    const isSame = !(["all", "passwords", "working"] as const).some(hasChanged);
+    const isSame = !(["all", "passwords", "working", "hasLeft"] as const).some(hasChanged);
     if (isSame && !hasChanged("assignments") && !hasChanged("offline")) return;
 
     if (hasChanged("edits") || hasChanged("working")) this.changedMs = clock.monotonicMs();
     this.basis = basis;
     this.working = pis;
     const before = this.own;
-    this.own = [...all.values()].filter((device) =>
+    const reachable = [...all.values()].filter((device) => !basis.hasLeft || !needsLan(device));
+    this.own = reachable.filter((device) =>
       listeningPis(device, this.pisOf(device), offline, replica).includes(self),
     );
     const isSameList =
@@ -212,4 +229,9 @@ export class Devices implements Service {
     const ofRoom = isHomeless ? fault("device-without-room") : undefined;
     return role === "sensor" ? (ofDriver ?? ofRoom) : (ofRoom ?? ofDriver);
   }
+}
+
+function needsLan(device: Device): boolean {
+  const reach = reachOf(device);
+  return reach === "network" || reach === "broker";
 }

@@ -8,9 +8,11 @@
 //
 // When a Pi dies, another one in its subnet takes over. If there is none, its hosts are unknown.
 
+import { SECOND_MS } from "#base/time/time";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { linuxNetworks } from "#firmware-bridge/network/linux";
+import { devicesFeature } from "../devices/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { HostMemory } from "./host-memory.ts";
 import { networkMetrics } from "./metrics.ts";
@@ -60,6 +62,7 @@ export const networkFeature: Feature<Network> = {
     const listed = () => use(settingsFeature).now.access.networks;
     const networks = run(new OfficeNetworks(context, machine, listed));
     const settings = () => scanSettings(context);
+    if (!config.isInstalled) keepDevicesInformed(context, networks);
 
     const scan = run(new HostScan(context, networks.local, settings));
     networks.onChange(() => scan.applySettings());
@@ -76,6 +79,18 @@ export const networkFeature: Feature<Network> = {
     return network;
   },
 };
+
+/** Tells the feature `devices` when this node leaves the office, before any driver is opened. */
+function keepDevicesInformed({ mesh, run, use }: FeatureContext, networks: OfficeNetworks): void {
+  const inform = () => use(devicesFeature).setLeftOffice({ hasLeft: networks.hasLeft() });
+  inform();
+  run({
+    start() {
+      inform();
+      mesh.every(SECOND_MS, inform);
+    },
+  });
+}
 
 function scanSettings({ config, use }: FeatureContext): ScanSettings {
   const { neighbours, presence } = use(settingsFeature).now;

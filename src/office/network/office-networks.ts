@@ -16,6 +16,7 @@ import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { LocalNetworks, OwnAddress } from "#firmware-bridge/network/port";
 import { ONLY } from "#mesh/tables/keys";
+import { unreachedNodes } from "../nodes/contact.ts";
 import { membersBySubnet } from "./coverage.ts";
 import { VIRTUAL_ROUTER } from "./scan/known-host.ts";
 import { type OwnSubnet, ownSubnets, sourceFor } from "./scan/own-subnets.ts";
@@ -115,6 +116,19 @@ export class OfficeNetworks implements Service {
     const routed = this.attachments.filter(({ hasRouter }) => hasRouter);
     const telling = routed.length > 0 ? routed : this.attachments;
     return telling.length > 0 && !telling.some(({ main }) => this.inside.has(keyOf(main)));
+  }
+
+  /**
+   * Whether this node has left the rest of its office: it is in none of the office's networks, and
+   * reaches no other node. Having no network counts too, because the next one may be foreign.
+   */
+  hasLeft(): boolean {
+    if (this.context.config.isInstalled || this.homes === undefined) return false;
+    if (this.attachments.length > 0 && !this.isAway()) return false;
+
+    const { replica, self, clock } = this.context;
+    const others = [...replica.origins()].filter(({ origin }) => origin !== self).length;
+    return others > 0 && unreachedNodes(replica, self, clock.monotonicMs()).length >= others;
   }
 
   /** A link-local address fits every network, so it counts only if all of them are the office's. */

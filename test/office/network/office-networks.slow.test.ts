@@ -79,6 +79,40 @@ for (const [range, subnet] of Object.entries(CAFES)) {
   }
 }
 
+test("a laptop leaves the office's devices alone in a café, and on its way there", async (t) => {
+  const { office, lan, pi, laptop } = await officeWithLaptop(t);
+  const { memory } = office;
+  const plugs = [pi, laptop].map((_, at) => memory.addPlug(addressIn(lan, 90 + at), "tasmota"));
+  for (const [at, node] of [pi, laptop].entries()) {
+    const fan = {
+      platform: "tasmota",
+      name: "Fan",
+      kind: "ventilation",
+      address: addressIn(lan, 90 + at),
+    };
+    await node.call(`PUT /v1/devices/fan-${at}`, fan);
+  }
+  const requestsDuring = async (spanMs: number) => {
+    for (const plug of plugs) plug.requests.length = 0;
+    await memory.run(spanMs);
+    return plugs.map(({ requests }) => requests.length > 0);
+  };
+  assert.deepEqual(await requestsDuring(MINUTE_MS), [true, true]);
+
+  // From now on, only the laptop's requests arrive, as they would at a stranger's address.
+  pi.kill();
+  laptop.machine.leave();
+  await memory.run(10 * SECOND_MS);
+  assert.deepEqual(await requestsDuring(2 * MINUTE_MS), [false, false]);
+
+  move(laptop, office.addLan(OFFICE));
+  await restart(laptop);
+  assert.deepEqual(await requestsDuring(2 * MINUTE_MS), [false, false]);
+
+  move(laptop, lan);
+  assert.deepEqual(await requestsDuring(2 * MINUTE_MS), [true, true]);
+});
+
 test("an installed Pi follows a new router, the laptop follows the Pi, and the old network is forgotten", async (t) => {
   const { office, pi, laptop } = await officeWithLaptop(t);
   const next = office.addLan("192.168.1.0/24");

@@ -79,7 +79,7 @@ export class BrokerDiscovery {
   private isMine(): boolean {
     const { self, hash, replica, use } = this.devices.context;
     const { url, discovery } = use(settingsFeature).now.mqtt;
-    if (url === "" || discovery === "") return false;
+    if (url === "" || discovery === "" || this.devices.hasLeftOffice) return false;
     const pis = rendezvous("broker", [...this.devices.workingPis()], hash).slice(0, PIS_MAX);
     const hasFailed = (pi: NodeId) =>
       discoveredTable.get(replica, pi, idOfDiscovered(pi, UNREACHED_BROKER));
