@@ -14,7 +14,6 @@ import type { Packet } from "./rules.ts";
 
 const HTTP_PORT = 80;
 const MDNS = { protocol: "udp", port: 5353, destination: "224.0.0.251" } as const;
-/** Tunnels have no hardware address. A firewall may close them on purpose. */
 
 export type FirewallConfig = Pick<Config, "mesh" | "api" | "isInstalled">;
 
