@@ -71,17 +71,16 @@ export async function furnish(pi: PlayedPi, office: OfficePlan, outside: string)
   );
   await put("/v1/office-file", { ...SETTINGS, notifications, thermostat, rooms });
 
-  const phones = phonesOf(office).map(({ mac, person }) =>
-    put(`/v1/people/${encodeURIComponent(person)}/devices/${mac}`),
-  );
-  await Promise.all(phones);
+  // Send one request at a time. On a slow computer, the last ones of a burst would time out.
+  for (const { mac, person } of phonesOf(office)) {
+    await put(`/v1/people/${encodeURIComponent(person)}/devices/${mac}`);
+  }
   await put(`/v1/network/${PRINTER.mac}`, { name: "Printer", watched: true });
   await put(`/v1/network/${SCREEN.mac}`, { name: "Meeting room screen" });
 
-  const places = office.rooms.map(
-    ({ key, place }) => place && put(`/v1/plan/places/${key}`, { x: place.x, y: place.y }),
-  );
-  await Promise.all(places);
+  for (const { key, place } of office.rooms) {
+    if (place) await put(`/v1/plan/places/${key}`, { x: place.x, y: place.y });
+  }
   for (const [floor, svg] of Object.entries(office.pictures)) {
     const picture = { floor, type: "image/svg+xml", data: Buffer.from(svg).toString("base64") };
     await pi.send("POST", "/v1/plan/pictures", picture, { token });
