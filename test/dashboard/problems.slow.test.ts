@@ -228,7 +228,7 @@ test("many equal alerts are one row that unfolds", { skip }, async (context) => 
   await page.getByRole("link", { name: "All alerts 13" }).waitFor();
   await waitForText(
     tableRow(page, "12 devices have a low battery"),
-    /Replace the batteries.*Warning/,
+    /Replace the batteries.*Notice/,
   );
   assert.equal(await rows(page).count(), 2);
 
@@ -237,7 +237,7 @@ test("many equal alerts are one row that unfolds", { skip }, async (context) => 
   assert.equal(await page.getByRole("link", { name: "has a low battery" }).count(), 12);
   await screenshot(page, "problems-grouped");
 
-  await page.getByRole("link", { name: "Warnings 12" }).click();
+  await page.getByRole("link", { name: "Notices 12" }).click();
   await tableRow(page, "Failure").waitFor({ state: "detached" });
 });
 

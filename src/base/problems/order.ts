@@ -1,6 +1,6 @@
 // The order of problems.
 
-/** The worst comes first. A notice is no fault of a Pi or a device, such as a stuffy room. */
+/** The worst comes first. A notice means that nothing is broken, as with a stuffy room. */
 export const SEVERITIES = ["failure", "warning", "notice"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
@@ -17,9 +17,13 @@ interface Ranked {
   readonly id: string;
   readonly cause: string;
   readonly severity: Severity;
+  readonly audience: ProblemAudience;
 }
 
-/** Each problem once: the worst first, and causes before their effects. The same on all Pis. */
+/**
+ * Lists each problem once: the worst first, then causes before their effects, then those that
+ * affect the most people. The order is the same on all Pis.
+ */
 export function inOrder<T extends Ranked>(problems: readonly T[]): readonly T[] {
   const byId = new Map(problems.toReversed().map((one) => [one.id, one]));
   const isEffect = ({ id, cause }: Ranked) => cause !== id;
@@ -27,6 +31,7 @@ export function inOrder<T extends Ranked>(problems: readonly T[]): readonly T[] 
     (left, right) =>
       SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
       Number(isEffect(left)) - Number(isEffect(right)) ||
+      PROBLEM_AUDIENCES.indexOf(left.audience) - PROBLEM_AUDIENCES.indexOf(right.audience) ||
       (left.id < right.id ? -1 : 1),
   );
 }

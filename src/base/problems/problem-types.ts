@@ -283,7 +283,7 @@ export const PROBLEM_TYPES = {
   "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
   "device-without-room": WEAK_DEVICE,
   "device-left-on": UNREACHED_DEVICE,
-  "battery-low": { ...WEAK_DEVICE, example: { percent: 3 } },
+  "battery-low": { ...WEAK_DEVICE, severity: "notice", example: { percent: 3 } },
   // Only the person who switched it waits for these.
   "request-lost": { ...WEAK_DEVICE, announceAfterMs: "never" },
   "request-waiting": { ...WEAK_DEVICE, mayBeTransient: true, announceAfterMs: "never" },

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { type Fault, fault } from "#base/problems/fault";
+import { inOrder } from "#base/problems/order";
 import { problemOf } from "#base/problems/problem";
 import { err } from "#base/result";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -176,6 +177,18 @@ test("a room's problems name their cause: the Pi of its only thermometer", async
     effects.map(({ type }) => type),
     ["thermostat-paused", "reading-stale"],
   );
+});
+
+test("a cold room is listed before a low battery", () => {
+  const device = { kind: "device", id: "climate", name: "Climate" } as const;
+  const battery = problemOf(fault("battery-low", { percent: 9 }), { subject: device, room: "lab" });
+  const tooCold = fault("room-cold", { temperature_c: 16, low_c: 19, high_c: 25 });
+  const cold = problemOf(tooCold, {
+    subject: { kind: "room", id: "lab", name: "Lab" },
+    room: "lab",
+  });
+
+  assert.deepEqual(inOrder([battery, cold]), [cold, battery]);
 });
 
 test("a low battery is not the cause of a failure, which would then go untold", async (context) => {
