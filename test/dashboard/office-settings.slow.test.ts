@@ -126,7 +126,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   const field = (label: string) => page.getByLabel(label, { exact: true });
 
   const item = (text: string) => page.locator(".item", { hasText: text });
-  const stuffy = "Above 1,000 ppm CO₂ for 5 min, in any room, say “Open a window.”";
+  const stuffy = "When the CO₂ in any room is above 1,000 ppm for 5 min, say “Open a window.”";
   await item(stuffy).locator("summary").first().click();
   await item(stuffy).getByRole("button", { name: "Remove" }).click();
   await save();
@@ -135,7 +135,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
 
   await page.getByRole("button", { name: "Write your own rule" }).click();
   await field("Measurement").selectOption("window");
-  await item("Window open, in any room").waitFor();
+  await item("When a window in any room is open, do nothing.").waitFor();
   await field("Measurement").selectOption("co2");
   await field("Limit").fill("900");
   await field("Room").selectOption("lab");
@@ -152,8 +152,8 @@ test("an administrator sets advice and takes a change back, without YAML", {
     "the fans",
     "Lab: fan",
   ]);
-  const when = "in Lab, on Mon and Fri, during working hours";
-  await item(`Above 900 ppm CO₂, ${when}, say “Open a window.” and switch on fan`).waitFor();
+  const when = "When the CO₂ in Lab is above 900 ppm during working hours on Mon and Fri";
+  await item(`${when}, switch on fan and say “Open a window.”`).waitFor();
   // Somebody else adds a rule while the form is open. Saving and undoing leave it alone.
   const dry = { kind: "humidity", below: 30, say: "Water the plants." };
   await node.setOffice({ rules: { "0-dry": dry } });
@@ -238,7 +238,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await signIn(page, OLIVIA.name, OLIVIA.password);
 
   // Limits are typed and shown in the page's unit.
-  await page.getByRole("button", { name: /Above 78\.8\s°F for 15\smin/ }).click();
+  await page.getByRole("button", { name: /above 78\.8\s°F for 15\smin/ }).click();
   await field("Limit").last().fill("78");
   await item("blinds").locator(".more summary").click();
   await field("Hysteresis").last().fill("3.6");

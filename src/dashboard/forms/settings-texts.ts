@@ -56,7 +56,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   const valueText: SettingsTexts["value"] = (schema, path, value) => {
     const name = path.split(".").at(-1) ?? "";
     if (value === undefined || value === null) return "";
-    if (Array.isArray(value)) return value.map(word).join("; ") || t("none");
+    if (Array.isArray(value)) return value.map(word).join(", ") || t("none");
     if (typeof value === "object") {
       const parts = Object.entries(schema.properties ?? {}).map(([key, inner]) =>
         valueText(inner, `${path}.${key}`, mappingOf(value)[key]),

@@ -1,5 +1,6 @@
 import { optionalText } from "#base/language/optional-text";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
+import { kindName } from "#base/readings/kind-name";
 import type { Values } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/advice-rule";
 import { adviceIn } from "#office/settings/shared/ready-rules";
@@ -16,48 +17,69 @@ export type WrittenRule = Values & {
   readonly days?: readonly string[];
 } & { readonly [K in "for" | "room" | "while" | "hours" | "say" | "switch"]?: string | undefined };
 
-/** For example: Above 1,000 ppm CO₂ for 5 min, in any room, say “Open a window.” */
+/** For example: When the CO₂ in any room is above 1,000 ppm for 5 min, say “Open a window.” */
 export function ruleSentence(
   rule: WrittenRule,
   { actuators }: LiveOffice,
-  { settings: { language }, format }: Locale,
-  { t, word }: SettingsTexts,
+  locale: Locale,
+  texts: SettingsTexts,
 ): string {
-  const { kind, room, hours, days, say, switch: wanted } = rule;
-  const list = (items: readonly string[]) => new Intl.ListFormat(language).format(items);
-  const limits = LIMITS.flatMap((limit) => {
-    const value = rule[limit];
-    if (kind === undefined || typeof value !== "number") return [];
-    if (isBooleanKind(kind)) return `${word(kind)}: ${format.value(kind, limit === "above")}`;
-    const zero = limit.endsWith("target") ? format.toUserUnit(kind, 0) : 0;
-    const shown = Number((format.toUserUnit(kind, value) - zero).toFixed(1));
-    const unit = format.unit(unitOf(kind));
-    const amount = `${format.number(shown, shown % 1 === 0 ? 0 : 1)}\u00a0${unit}`;
-    const name = word(kind).replace(/^.(?=\p{Ll})/u, (first) => first.toLowerCase());
-    const measure = kind === "temperature" ? amount : t("rules.amountOf", { amount, kind: name });
-    return `${word(limit)} ${measure}`;
-  });
-  const cause = rule.window ? t("rules.windowOpen") : limits.join(` ${t("rules.or")} `);
+  const { t } = texts;
+  const { room, say, switch: wanted } = rule;
+  const place = room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom");
+  const cause = causeText(rule, place, locale, texts);
+  const condition = [cause || place, ...restrictions(rule, locale, texts)].join(" ");
+
   const device =
     actuators.get(`${wanted}`)?.name ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
   const actions = [
-    say && t("rules.sayAdvice", { advice: adviceIn(language, say) }),
     wanted && t("rules.switchOnDevice", { device }),
+    say && t("rules.sayAdvice", { advice: adviceIn(locale.settings.language, say) }),
   ];
+  const action = actions.filter(Boolean).join(` ${t("rules.and")} `) || t("rules.doNothing");
+
+  const sentence = t(cause ? "rules.sentence" : "rules.withoutCause", { condition, action });
+  // Advice comes last, and has its own full stop.
+  return sentence.charAt(0).toUpperCase() + sentence.slice(1) + (say ? "" : ".");
+}
+
+/** For example "the CO₂ in Lab is above 900 ppm for 5 min". Empty if nothing triggers the rule. */
+function causeText(rule: WrittenRule, place: string, locale: Locale, texts: SettingsTexts): string {
+  const { t } = texts;
+  const span = rule.for ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}` : "";
+  if (rule.window) return t("rules.windowIsOpen", { place }) + span;
+  if (rule.kind === undefined) return "";
+
+  const kind = kindName(rule.kind, locale.settings.language);
+  const limits = limitTexts(rule, rule.kind, locale, texts).join(` ${t("rules.or")} `) || "…";
+  return t("rules.valueIs", { kind, place, limits }) + span;
+}
+
+/** For example "above 900 ppm", or "detected" for motion. */
+function limitTexts(rule: WrittenRule, kind: Kind, { format }: Locale, { word }: SettingsTexts) {
+  return LIMITS.flatMap((limit) => {
+    const value = rule[limit];
+    if (typeof value !== "number") return [];
+    if (isBooleanKind(kind)) return format.value(kind, limit === "above");
+
+    const zero = limit.endsWith("target") ? format.toUserUnit(kind, 0) : 0;
+    const shown = Number((format.toUserUnit(kind, value) - zero).toFixed(1));
+    const amount = format.number(shown, shown % 1 === 0 ? 0 : 1);
+    return `${word(limit)} ${amount}\u00a0${format.unit(unitOf(kind))}`.trim();
+  });
+}
+
+/** The parts that limit a rule to some times, such as "on Mon and Fri". */
+function restrictions(rule: WrittenRule, locale: Locale, { t, word }: SettingsTexts): string[] {
+  const { days, hours } = rule;
+  const dayNames = RULE_DAYS.filter((day) => days?.includes(day)).map(word);
+  const [from, to] = locale.format.hours(hours ?? "").split("–");
   const parts = [
-    cause && rule.for
-      ? t("rules.causeFor", { cause, span: rule.for.replace(/ ?(?=[a-z])/, "\u00a0") })
-      : cause,
-    rule.needs && t("rules.needsCooling"),
-    rule.while && word(rule.while),
-    room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom"),
+    hours && (hours === "working" ? word(hours) : t("rules.betweenTimes", { from, to })),
     days &&
-      t("rules.onDays", { days: list(RULE_DAYS.filter((day) => days.includes(day)).map(word)) }),
-    hours && (hours === "working" ? word(hours) : format.hours(hours)),
-    list(actions.flatMap((action) => action || [])),
+      t("rules.onDays", { days: new Intl.ListFormat(locale.settings.language).format(dayNames) }),
+    rule.while && word(rule.while),
+    rule.needs && t("rules.needsCooling"),
   ];
-  return parts
-    .filter(Boolean)
-    .join(", ")
-    .replace(/^./, (first) => first.toUpperCase());
+  return parts.flatMap((part) => (part ? String(part) : []));
 }
