@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Formats } from "#base/language/formats";
+import { ageText, spanText } from "#base/time/duration";
 
 const AT_MS = Date.UTC(2026, 11, 21, 14, 5);
 
@@ -32,4 +33,11 @@ test("without a locale that fits, the language decides, with 24 hours", () => {
 
 test("a value that rounds to zero has no sign", () => {
   assert.equal(new Formats("en").fixed(-0.04, 1), "0.0");
+});
+
+test("a duration keeps its minutes, and a long age is rounded down", () => {
+  const spansMs = [40, 59.6, 60, 3_600, 5_400, 9_000, 200_000].map((seconds) => seconds * 1_000);
+
+  assert.equal(spansMs.map(spanText).join(), "40 s,1 min,1 min,1 h,90 min,150 min,3333 min");
+  assert.equal(spansMs.map(ageText).join(), "40 s,1 min,1 min,1 h,90 min,2 h,2 d");
 });

@@ -146,7 +146,7 @@ test("a fan is explained with the current value, not the one that switched it on
   await card(page, "Boardroom")
     .getByTitle(/1,?340/)
     .waitFor();
-  await waitForText(card(page, "Boardroom"), /The device can stop when the CO₂ falls below/);
+  await waitForText(card(page, "Boardroom"), /The fan switches off when the CO₂ falls below/);
   await page.goto(`http://127.0.0.1:${port}/#/room/boardroom`);
   await waitForText(page.locator(".actuators"), /1,?340/);
 });

@@ -3,7 +3,8 @@ import type { LanguageCode } from "../language/languages.ts";
 import { textsIn } from "../language/translate.ts";
 import { KINDS, type Kind } from "../readings/kind.ts";
 import { kindName } from "../readings/kind-name.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../time/time.ts";
+import { ageText } from "../time/duration.ts";
+import { SECOND_MS } from "../time/time.ts";
 import { diagnosisIn } from "./diagnoses.ts";
 import type { Fault } from "./fault.ts";
 import { isProblemType } from "./problem-types.ts";
@@ -45,7 +46,7 @@ export function problemSentence(
     if (name === "low_c") return degrees(figure).replace(/(?:[.,]0)?\s*°.*$/, "");
     if (name === "high_c") return degrees(figure).replace(/[.,]0(?=\s*°)/, "");
     if (name.endsWith("_c")) return degrees(figure);
-    return name.endsWith("_s") ? span(figure) : String(figure);
+    return name.endsWith("_s") ? ageText(figure * SECOND_MS) : String(figure);
   };
   // Another Pi names the figures. Outside of `replace`, one called "lng" would be an option.
   const replace = Object.fromEntries(
@@ -75,12 +76,4 @@ function dateText(figure: string, formats: Formats): string {
 
   const date = formats.date(at, "dayAndYear");
   return time === undefined ? date : `${date} ${formats.time(at)} UTC`;
-}
-
-/** "40 s", "90 min", "3 h". */
-function span(seconds: number): string {
-  const spanMs = seconds * SECOND_MS;
-  if (spanMs >= 2 * HOUR_MS) return `${Math.floor(spanMs / HOUR_MS)} h`;
-  if (spanMs >= MINUTE_MS) return `${Math.round(spanMs / MINUTE_MS)} min`;
-  return `${Math.round(seconds)} s`;
 }

@@ -20,3 +20,18 @@ export function parseDuration(text: string): Millis | undefined {
   const unit = UNITS[match?.[2] ?? ""];
   return unit === undefined ? undefined : Number(match?.[1]) * unit;
 }
+
+/** Writes a duration in the largest unit that keeps its minutes: "40 s", "90 min" or "2 h". */
+export function spanText(spanMs: Millis): string {
+  const seconds = Math.max(0, Math.round(spanMs / SECOND_MS));
+  if (seconds < 60) return `${seconds} s`;
+
+  const minutes = Math.round(spanMs / MINUTE_MS);
+  return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
+}
+
+/** Like `spanText` for time that has passed, but rounded down to whole hours or days if long. */
+export function ageText(ageMs: Millis): string {
+  if (ageMs >= 2 * DAY_MS) return `${Math.floor(ageMs / DAY_MS)} d`;
+  return ageMs >= 2 * HOUR_MS ? `${Math.floor(ageMs / HOUR_MS)} h` : spanText(ageMs);
+}

@@ -341,15 +341,17 @@ function SwitchEvents({
 function explanationOf(actuator: ActuatorDocument, locale: Locale): string {
   const reason = reasonOf(actuator, locale);
   const next = besidesOverride(actuator.next);
-  return next === undefined ? reason : `${reason} ${nextChangeText(next, locale)}`;
+  return next === undefined ? reason : `${reason} ${nextChangeText(next, locale, actuator.kind)}`;
 }
 
 /** Says what will change the state of an actuator. Times are those of the office. */
-export function nextChangeText(next: NextChange, { format, settings }: Locale): string {
-  return explainNextChange(next, settings.language, {
-    quantity: unbrokenQuantity(format),
-    clock: (at) => format.officeClock(at),
-  });
+export function nextChangeText(
+  next: NextChange,
+  { format, settings }: Locale,
+  kind?: ActuatorDocument["kind"],
+): string {
+  const figures = { quantity: unbrokenQuantity(format), clock: format.officeClock };
+  return explainNextChange(next, settings.language, figures, kind);
 }
 
 /** One sentence: why an actuator is on or off, and until when if somebody switched it manually. */

@@ -20,7 +20,7 @@ export function Value({ title, kind, reading }: ValueProps) {
         <span class="value">{format.value(kind, value)}</span> {format.unit(unit)}
       </dd>
       <dd class="source">
-        {stale ? t("noUpdateFor", { span: format.span(age_s) }) : format.ago(age_s)}
+        {stale ? t("noUpdateFor", { span: format.age(age_s) }) : format.ago(age_s)}
       </dd>
     </div>
   );

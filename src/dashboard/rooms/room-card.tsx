@@ -158,7 +158,7 @@ function NextStep({ room, thermostat, actuators }: RoomRow) {
   const next = thermostat ? thermostat.next : actuators?.[0]?.next;
   // The sentences about other events are too long for a card. The room's page has them.
   if (next === undefined || !(next.type === "threshold" || "at" in next)) return null;
-  return <span class="card-reason">{nextChangeText(next, locale)}</span>;
+  return <span class="card-reason">{nextChangeText(next, locale, actuators?.[0]?.kind)}</span>;
 }
 
 interface LimitArrowProps {
@@ -319,7 +319,7 @@ export function SilentFor({ room }: Pick<RoomRow, "room">) {
   const t = useTexts("common");
   const youngestS = Math.min(...Object.values(room.readings).map(({ age_s }) => age_s));
   const text = useTimedText((nowMs) =>
-    t("noUpdateFor", { span: format.span(currentAge(youngestS, room.receivedMs, nowMs)) }),
+    t("noUpdateFor", { span: format.age(currentAge(youngestS, room.receivedMs, nowMs)) }),
   );
   return <b>{text}</b>;
 }

@@ -60,7 +60,7 @@ function TileContent({ kind, reading, problems }: KindReading & { problems: Prob
   const tCommon = useTexts("common");
   const t = useTexts("room-page");
   const { value, unit, stale, age_s, mounted_on } = reading;
-  const icon = kind === "temperature" ? "thermometer" : kind;
+  const icon = kind === "temperature" ? "thermometer" : (mounted_on ?? kind);
   const discomfort = DISCOMFORTS.find(
     (one) => !stale && one.kind === kind && problems.some((other) => lookOf([other]) === one.look),
   );
@@ -77,7 +77,7 @@ function TileContent({ kind, reading, problems }: KindReading & { problems: Prob
         <small>{typeof value === "number" ? format.unit(unit) : shown}</small>
       </b>{" "}
       {stale && (
-        <span class="why tone-warning">{tCommon("noUpdateFor", { span: format.span(age_s) })}</span>
+        <span class="why tone-warning">{tCommon("noUpdateFor", { span: format.age(age_s) })}</span>
       )}
       {discomfort && (
         <span class={`why tone-${tone}`}>

@@ -4,16 +4,14 @@ import { Formats } from "#base/language/formats";
 import type { Unit } from "#base/readings/kind";
 import { isBooleanKind, KINDS, UNITS, unitOf } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
-import { DAY_MS, MINUTE_MS } from "#base/time/time";
+import { ageText, spanText } from "#base/time/duration";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { PageSettings } from "../browser/preferences.ts";
 
 export type ReadingKind = ReadingDocument["kind"];
 
-const MINUTE_S = 60;
-const HOUR_S = 3_600;
-const DAY_S = 86_400;
 const WEEKDAY_AGE_MS_MAX = 6 * DAY_MS;
 /** A no-break space keeps a number and its unit on one line. */
 const GAP = "\u00a0";
@@ -73,9 +71,11 @@ export function createFormat(
       // The second step corrects the first if the clocks change in between.
       return localMs - offsetMs(localMs - offsetMs(localMs));
     },
-    /** For example "12 s" or "5 min". */
-    span,
-    ago: (seconds: number) => (seconds < 3 ? t("justNow") : t("ago", { span: span(seconds) })),
+    /** A duration that someone has chosen, such as "90 min". */
+    span: (seconds: number) => spanText(seconds * SECOND_MS).replace(" ", GAP),
+    /** The time that has passed, such as "12 s" or "3 d". */
+    age,
+    ago: (seconds: number) => (seconds < 3 ? t("justNow") : t("ago", { span: age(seconds) })),
     /** For example "09:41", or "Mon 09:41" if it was not today. */
     clock: (at: string) => clockText(inOffice(at), day),
     /** Like `clock`, but the date for a time so long ago that its weekday would mislead. */
@@ -118,11 +118,8 @@ export function createFormat(
   };
 }
 
-function span(seconds: number): string {
-  if (seconds < 90) return `${Math.max(0, Math.round(seconds))}${GAP}s`;
-  if (seconds < 90 * MINUTE_S) return `${Math.round(seconds / MINUTE_S)}${GAP}min`;
-  if (seconds < 36 * HOUR_S) return `${Math.round(seconds / HOUR_S)}${GAP}h`;
-  return `${Math.round(seconds / DAY_S)}${GAP}d`;
+function age(seconds: number): string {
+  return ageText(seconds * SECOND_MS).replace(" ", GAP);
 }
 
 function isSameDay(one: Date, other: Date): boolean {

@@ -2,7 +2,7 @@
 // an LWW map that is missing here.
 
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
-import { MINUTE_MS } from "#base/time/time";
+import { spanText } from "#base/time/duration";
 import { WEEKDAYS } from "#base/time/week";
 import { zonedText } from "#base/time/zoned-text";
 import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
@@ -293,12 +293,6 @@ function exclusion({ deleted, now, old }: Told, words: Wording): string {
 function changedKeys(old: Fields, now: Fields): string[] {
   const keys = Object.keys({ ...old, ...now });
   return keys.filter((key) => JSON.stringify(old[key]) !== JSON.stringify(now[key]));
-}
-
-/** "90 min", "2 h". */
-function spanText(spanMs: number): string {
-  const minutes = Math.round(spanMs / MINUTE_MS);
-  return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
 }
 
 function textOf(value: unknown): string | undefined {

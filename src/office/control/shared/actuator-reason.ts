@@ -7,7 +7,8 @@ import { textsIn } from "#base/language/translate";
 import type { Switched } from "#base/readings/actuator";
 import { type Kind, unitOf } from "#base/readings/kind";
 import { kindName, quantityInEnglish } from "#base/readings/kind-name";
-import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { spanText } from "#base/time/duration";
+import type { Millis } from "#base/time/time";
 import type { ThermostatState } from "../../thermostats/shared/states.ts";
 
 /** Why an actuator is on or off. */
@@ -99,14 +100,7 @@ export function explainInEnglish(
 ): string {
   const quantity = (kind: Kind, value: number) =>
     degrees && unitOf(kind) === "degC" ? degrees(value) : quantityInEnglish(kind, value);
-  return explainReason(reason, state, "en", { quantity, span });
-}
-
-/** Formats a duration, for example as "4 h" or "5 min". */
-function span(spanMs: Millis): string {
-  if (spanMs >= HOUR_MS && spanMs % HOUR_MS === 0) return `${spanMs / HOUR_MS} h`;
-  if (spanMs >= MINUTE_MS) return `${Math.round(spanMs / MINUTE_MS)} min`;
-  return `${Math.round(spanMs / SECOND_MS)} s`;
+  return explainReason(reason, state, "en", { quantity, span: spanText });
 }
 
 function nameOf(reason: Reason, state: Switched): keyof Catalogues["actuator-reasons"] {

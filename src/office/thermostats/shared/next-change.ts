@@ -2,7 +2,7 @@
 
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
-import type { Switched } from "#base/readings/actuator";
+import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import type { Kind, Unit } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 
@@ -65,13 +65,17 @@ export interface NextChangeFormat {
   clock(at: string): string;
 }
 
-/** Says what will change the state of an actuator, for example "Heating stops at 21.3 °C." */
+/**
+ * Says what will change the state of an actuator, for example "Heating stops at 21.3 °C." Pass the
+ * kind of `actuator` to call a fan or a light by that name.
+ */
 export function explainNextChange(
   next: NextChange,
   language: LanguageCode,
   format: NextChangeFormat,
+  actuator: ActuatorKind = "switch",
 ): string {
-  const sentence = mainSentence(next, language, format);
+  const sentence = mainSentence(next, language, format, next.job ?? actuator);
   if (next.latest_at === undefined) return sentence;
 
   const t = textsIn(language, "next-changes");
@@ -86,9 +90,14 @@ export function besidesOverride<Next extends NextChange>(next: Next | undefined)
   return next?.type === "override-ends" ? undefined : next;
 }
 
-function mainSentence(next: NextChange, language: LanguageCode, format: NextChangeFormat): string {
+function mainSentence(
+  next: NextChange,
+  language: LanguageCode,
+  format: NextChangeFormat,
+  actuator: ActuatorKind,
+): string {
   const t = textsIn(language, "next-changes");
-  const subject = t(`subjects.${next.job ?? "device"}`);
+  const subject = t(`subjects.${actuator}`);
   const to = next.to ?? "unknown";
 
   if ("at" in next) {
@@ -113,5 +122,5 @@ function mainSentence(next: NextChange, language: LanguageCode, format: NextChan
   }
 
   const event = t(`readings.${direction}`, { kind: kindName(kind, language), value });
-  return t(`when.${to}`, { subject, event });
+  return t(to === "unknown" ? "when.unknown" : `switches.${to}`, { subject, event });
 }
