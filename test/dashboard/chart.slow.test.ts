@@ -86,4 +86,9 @@ test("a room's page says whether the heating ran last night", { skip }, async (c
   await page.locator(".band-cooling", { hasText: "No data from last night" }).waitFor();
   await page.locator(".u-legend", { hasText: /Target\s*16\.0/ }).waitFor();
   await page.getByText("Comfortable: 19–25 °C").waitFor({ state: "attached" });
+  await page.getByText("All times are in the office's time zone").waitFor();
+
+  await page.setViewportSize({ width: 1_366, height: 768 });
+  const band = await page.locator(".band-cooling").boundingBox();
+  assert.ok(band && band.y + band.height < 768, "the chart fits a laptop's first screen");
 });
