@@ -56,7 +56,7 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
   );
 
   const add = (
-    <button type="button" onClick={() => setTask("add")}>
+    <button type="button" class="secondary" onClick={() => setTask("add")}>
       {t("addAdministrator")}
     </button>
   );

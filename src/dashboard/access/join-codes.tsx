@@ -120,7 +120,7 @@ export function JoinCodes() {
   ];
 
   const add = (
-    <a class="button" href={ADD_PI_HREF}>
+    <a class="button secondary" href={ADD_PI_HREF}>
       {tCommon("addPi")}
     </a>
   );

@@ -9,7 +9,7 @@ interface Props {
   readonly action?: ComponentChildren;
 }
 
-/** A table of the page "Access", with its heading, its explanation and its primary action. */
+/** A table of the page "Access", with its heading, its explanation and its action. */
 export function Section({ id, action, children }: RenderableProps<Props>) {
   const t = useTexts("access");
   return (

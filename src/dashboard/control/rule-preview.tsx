@@ -61,7 +61,7 @@ export function RulePreview({ room, actuators }: Props) {
   };
   return (
     <details class="rule-preview">
-      <summary class="small">{t("tryRule")}</summary>
+      <summary>{t("tryRule")}</summary>
       <form onSubmit={submitting(tryIt)}>
         <Select
           aria-label={t("actuatorsTitle")}

@@ -220,20 +220,25 @@ export function signalText(signal: number | undefined, t: TFunction<"devices">):
   return signal === undefined ? "" : t(`signals.${signalQuality(signal)}`);
 }
 
-type Measured = Pick<ReadingDocument, "kind" | "value" | "unit">;
+type Measured = Pick<ReadingDocument, "kind" | "value" | "unit" | "mounted_on">;
 
 /** For example "21.5 °C · Motion: none". */
 export function valuesText(values: readonly Measured[], { t, format }: Locale): string {
-  const textOf = ({ kind, value, unit }: Measured) => {
+  const textOf = ({ kind, value, unit, mounted_on }: Measured) => {
     const text = format.value(kind, value);
-    const title = t(`${kind}.title`, { ns: "kinds" });
+    const title = mounted_on ? t(`contacts.${mounted_on}`) : t(`${kind}.title`, { ns: "kinds" });
     const symbol = format.unit(unit);
     // A percentage alone could be the humidity or the battery.
     if (symbol === "%") return `${title}\u00a0${text}\u00a0%`;
     if (symbol !== "") return `${text}\u00a0${symbol}`;
     return kind === "relay" ? text : `${title}:\u00a0${text}`;
   };
-  return values.slice(0, VALUES_MAX).map(textOf).join(" · ");
+  const isTemperature = ({ kind }: Measured) => Number(kind === "temperature");
+  const shown = values.slice(0, VALUES_MAX);
+  return shown
+    .sort((left, right) => isTemperature(right) - isTemperature(left))
+    .map(textOf)
+    .join(" · ");
 }
 
 export function piName(id: string, { nodes }: LiveOffice): string {

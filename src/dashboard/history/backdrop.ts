@@ -130,14 +130,21 @@ export function drawLabels(plot: uPlot, canvas: Canvas): void {
   // The label goes where the room's line is furthest away, on a stretch that is wide enough.
   const width = ctx.measureText(t("target")).width;
   const [best] = backdrop.targets
-    .filter(({ fromS, toS }) => x(toS) - x(fromS) >= width / 2)
+    .filter(({ fromS, toS }) => x(toS) - x(fromS) >= width)
     .map(({ fromS, toS, value }) => {
       const atS = (fromS + toS) / 2;
       const measured = plot.data[1]?.[plot.valToIdx(atS)] ?? value;
-      return { atS, value, distance: Math.abs(measured - value) };
+      return { atS, value, distance: Math.abs(measured - value), isAbove: measured < value };
     })
     .sort((one, other) => other.distance - one.distance);
-  if (best) label(t("target"), "--warm", x(best.atS) - width / 2, y(best.value) + gap);
+  if (best) {
+    // It goes on the side that faces away from that line, unless the chart ends there.
+    const above = y(best.value) - gap - height;
+    const below = y(best.value) + gap;
+    const fitsBelow = below + height <= plot.bbox.top + plot.bbox.height;
+    const goesAbove = above >= plot.bbox.top && (best.isAbove || !fitsBelow);
+    label(t("target"), "--warm", x(best.atS) - width / 2, goesAbove ? above : below);
+  }
   ctx.restore();
 }
 

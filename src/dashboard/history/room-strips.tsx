@@ -119,7 +119,7 @@ export function RoomStrips({ history }: Props) {
                   </td>
                 ))}
                 {hasRange && (
-                  <td data-label={t("outsideShort")}>
+                  <td data-label={t("outside")}>
                     <TimeOutside shares={shares} />
                   </td>
                 )}
