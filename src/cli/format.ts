@@ -1,11 +1,11 @@
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { Formats, onThisClock } from "#base/language/formats";
-import type { Switched } from "#base/readings/actuator";
+import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import { isUnit, UNITS, unitOf } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { explainInEnglish, type Reason } from "#office/control/shared/actuator-reason";
 import type { NextChangeDocument } from "#office/thermostats/schemas";
-import { explainNextChange } from "#office/thermostats/shared/next-change";
+import { explainNextChange, type NextChangeFormat } from "#office/thermostats/shared/next-change";
 import { officeClock } from "#office/thermostats/shared/states";
 
 const MINUTE_S = 60;
@@ -79,7 +79,11 @@ export function whyText(
 }
 
 /** A line such as "Next: Heating stops at 21 °C.", in the office's unit and time zone, or "". */
-export function nextChangeLine(next: NextChangeDocument | undefined, degrees: Degrees): string {
+export function nextChangeLine(
+  next: NextChangeDocument | undefined,
+  degrees: Degrees,
+  actuator?: ActuatorKind,
+): string {
   if (next === undefined) return "";
 
   // The Pi's own sentence also covers events that only a newer Pi knows.
@@ -87,10 +91,11 @@ export function nextChangeLine(next: NextChangeDocument | undefined, degrees: De
   if (!hasFigures || isAsThePiWrites(degrees)) return `Next: ${next.text}\n`;
 
   const { time_zone: zone = "UTC" } = next;
-  const sentence = explainNextChange(next, "en", {
+  const format: NextChangeFormat = {
     quantity: (kind, value) => quantity(value, unitOf(kind), degrees),
     clock: (at) => officeClock(zone, Date.parse(at), Date.now(), terminalFormats("LC_TIME")),
-  });
+  };
+  const sentence = explainNextChange(next, "en", format, actuator);
   return `Next: ${sentence}\n`;
 }
 

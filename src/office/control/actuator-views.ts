@@ -150,7 +150,7 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
       ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
       because: now && !found ? UNTRUE : EXPLAIN_ONCE[now?.decision.state ?? "off"](reason),
       reason,
-      ...(next && { next: nextChangeDocument(next, moment) }),
+      ...(next && { next: nextChangeDocument(next, moment, config.kind) }),
       ...(limit && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),
       pi: node,

@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import { Formats } from "#base/language/formats";
 import { oncePer } from "#base/once-per";
+import type { ActuatorKind } from "#base/readings/actuator";
 import { KIND_NAMES, UNITS, type Unit } from "#base/readings/kind";
 import { quantityInEnglish } from "#base/readings/kind-name";
 import { parseJson } from "#base/text/json";
@@ -53,24 +54,34 @@ export interface OfficeMoment {
   readonly nowMs: Millis;
 }
 
-/** Adds the English sentence of the API, and the time zone if the sentence names a time. */
+/**
+ * Adds the English sentence of the API, and the time zone if the sentence names a time. Pass the
+ * kind of `actuator` to call a fan or a light by that name.
+ */
 export function nextChangeDocument(
   next: NextChange,
   { zone, nowMs }: OfficeMoment,
+  actuator: ActuatorKind = "switch",
 ): NextChangeDocument {
   const hasTime = "at" in next || next.latest_at !== undefined;
-  if (!hasTime) return timelessDocument(next);
+  if (!hasTime) return timelessDocument(next, actuator);
 
   const clock = (at: string) => officeClock(zone, Date.parse(at), nowMs, ENGLISH);
-  const text = explainNextChange(next, "en", { quantity: quantityInEnglish, clock });
+  const text = explainNextChange(next, "en", { quantity: quantityInEnglish, clock }, actuator);
   return { ...next, time_zone: zone, text };
 }
 
 /** All actuators are listed at each change of one, but most of them keep their sentence. */
-const timelessDocument = oncePer((next: NextChange): NextChangeDocument => {
-  const text = explainNextChange(next, "en", { quantity: quantityInEnglish, clock: String });
-  return { ...next, text };
-});
+const keptDocuments = oncePer(
+  (_: NextChange): Partial<Record<ActuatorKind, NextChangeDocument>> => ({}),
+);
+
+function timelessDocument(next: NextChange, actuator: ActuatorKind): NextChangeDocument {
+  const kept = keptDocuments(next);
+  const format = { quantity: quantityInEnglish, clock: String };
+  kept[actuator] ??= { ...next, text: explainNextChange(next, "en", format, actuator) };
+  return kept[actuator];
+}
 
 /**
  * The change that matters most for a thermostat, from the rows of its devices. `temperature` is

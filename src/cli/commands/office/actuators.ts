@@ -168,7 +168,7 @@ async function why(cli: Cli, text: string, actuator: string | undefined) {
   const parts = actuators.map(
     (one) =>
       sentence(one, degrees, titleOf(one.room)) +
-      nextChangeLine(besidesOverride(one.next), degrees) +
+      nextChangeLine(besidesOverride(one.next), degrees, one.kind) +
       switchEventTable(cli, one.events, degrees),
   );
   if (followed) parts.unshift(thermostatText(followed, degrees, titleOf(room)));

@@ -158,7 +158,7 @@ function stateLine(
     room: phrasing.room(room),
     actuator: kind === "switch" ? name : phrasing.actuator(kind),
     when: phrasing.moment(Date.parse(since)),
-    why: phrasing.withNextChange(why, besidesOverride(next)),
+    why: phrasing.withNextChange(why, besidesOverride(next), kind),
   });
   return { text, sources: [pi] };
 }

@@ -9,7 +9,11 @@ import { kindName } from "#base/readings/kind-name";
 import { roomKey } from "#base/text/room-name";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localDate, localTime, timeOnDay, WEEKDAYS } from "#base/time/week";
-import { explainNextChange, type NextChange } from "../../thermostats/shared/next-change.ts";
+import {
+  explainNextChange,
+  type NextChange,
+  type NextChangeFormat,
+} from "../../thermostats/shared/next-change.ts";
 import type { Intent, Of, Side, TimeSpan } from "../intent.ts";
 import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AnswerDocument } from "../schemas.ts";
@@ -166,13 +170,14 @@ export class Phrasing {
   }
 
   /** Appends the sentence that says what will change the state of an actuator, if that is known. */
-  withNextChange(reason: string, next: NextChange | undefined): string {
+  withNextChange(reason: string, next: NextChange | undefined, actuator?: ActuatorKind): string {
     if (next === undefined) return reason;
 
-    const sentence = explainNextChange(next, this.language.name, {
+    const format: NextChangeFormat = {
       quantity: (kind, value) => this.quantity(value, unitOf(kind)),
       clock: (at) => this.moment(Date.parse(at)),
-    });
+    };
+    const sentence = explainNextChange(next, this.language.name, format, actuator);
     return `${reason} ${sentence}`;
   }
 

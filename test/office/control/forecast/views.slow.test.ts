@@ -59,3 +59,19 @@ test("the API, the answers and the command line say what will switch a heater", 
   const orphan = await desk.call<ActuatorDocument>("GET /v1/actuators/lab/heater");
   assert.equal(orphan.next?.type, "pi-answers");
 });
+
+test("the API, the answers and the command line call a fan a fan", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab");
+  const fan = { name: "fan", kind: "ventilation", platform: "relay", pin: 17 };
+  await lab.addDevices({ actuators: [fan] });
+  await lab.setOffice({ rules: { air: { kind: "co2", above: 900, switch: "ventilation" } } });
+  lab.measure(500, { kind: "co2", sensor: "air" });
+  await office.run(10 * SECOND_MS);
+
+  const { next, kind } = await lab.call<ActuatorDocument>("GET /v1/actuators/lab/fan");
+  const { answer } = await lab.call<AnswerDocument>("GET /v1/ask?q=is+the+fan+on");
+  for (const text of [next?.text ?? "", nextChangeLine(next, "F", kind), answer]) {
+    assert.match(text, /The fan switches on when the CO₂ rises above 900/);
+  }
+});
