@@ -136,6 +136,13 @@ test("a room's temperature is compared with its comfort range, which has one uni
   assert.match(problemSentence(cold, "pt", { formats, degrees }), /17,7 °C, .* \(19–25 °C\)/);
 });
 
+test("a CO₂ level is written with the reader's thousands separator", () => {
+  const stuffy = { type: "room-stuffy", figures: { ppm: 1291 } };
+  const reader = { formats: new Formats("en"), degrees: String };
+
+  assert.match(problemSentence(stuffy, "en", reader), /is 1,291 ppm\./);
+});
+
 test("a stale reading is named in the reader's language, with its age", () => {
   const figures = { device: "Lab", kind: "humidity", silent_s: 600 };
   const stale = { type: "reading-stale", figures };
