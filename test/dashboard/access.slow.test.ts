@@ -237,7 +237,7 @@ test("a share link works in its room, and only a working one replaces it", { ski
   const { hash } = new URL(await textOf(dialog().locator("code", { hasText: "#token=" })));
   await inspect(nora, "new-token");
   await button(nora, "Done").click();
-  const row = rowIn("API tokens", "Rui");
+  const row = rowIn("API tokens and share links", "Rui");
   await waitForText(row, /Use\s*Hall\s*Never\s*Nora/);
   await section("Audit log").getByLabel("Filter changes").fill("away after");
   await rowIn("Audit log", /Nora changed the setting “Away after”.*hall$/).waitFor();

@@ -383,7 +383,7 @@ test("the report warns of no time that rounds to zero", { skip }, async (context
 
   await openView(page, "Report");
 
-  await waitForText(page.locator(".totals"), /Heating27\sh\s*Cooling25\sh 0\.1\sh empty/);
+  await waitForText(page.locator(".totals"), /Heating27\sh\s*Cooling25\sh 0\.1\sh while empty/);
 });
 
 test("a total of the report leads to the rooms that it adds up", { skip }, async (context) => {

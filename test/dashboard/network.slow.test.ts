@@ -55,7 +55,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   );
   await waitForText(
     tableRow(page, "Ana"),
-    /Unknown: no Pi is online.*10\.0\.0\.3.*Private address/,
+    /Unknown: no Pi is online.*10\.0\.0\.3.*private address/,
   );
   assert.doesNotMatch(`${await tableRow(page, "Router").textContent()}`, /shares its address/);
   assert.deepEqual(await accessibilityIssues(page), []);
@@ -73,7 +73,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   await waitForText(rows.first(), /Printer.*New.*First seen/);
 
   await page.getByRole("searchbox").fill("brother");
-  await waitForText(tableRow(page, "Printer"), /Watched.*Online.*10\.0\.3\.232/);
+  await waitForText(tableRow(page, "Printer"), /Alerts if offline.*Online.*10\.0\.3\.232/);
   assert.equal(await rows.count(), 1);
   hosts = hosts.map((one) => (one.watched ? { ...one, state: "gone" } : one));
   refresh("network");
@@ -116,7 +116,7 @@ test("an administrator names and watches a host, and gives others to people", {
   assert.deepEqual(await accessibilityIssues(page), []);
   await screenshot(page, "network-edit");
   await press("Save");
-  await waitForText(row(2), /^Printer\s+Watched/);
+  await waitForText(row(2), /^Printer\s+Alerts if offline/);
   const [printer] = await pi.call<HostDocument[]>(`GET /v1/network?mac=${macOf(2)}`);
   assert.deepEqual([printer?.name, printer?.watched], ["Printer", true]);
   await row(2).getByRole("button", { name: "Actions for Printer" }).click();
@@ -161,7 +161,7 @@ test("an administrator sees what a router reports, and removes it", { skip }, as
   const { page, problems } = await openAsAdministrator(browser);
   await openView(page, "Network");
   await waitForText(tableRow(page, "Ana"), /stopped reporting/);
-  await waitForText(tableRow(page, "Label printer"), /Reported.*Online/);
+  await waitForText(tableRow(page, "Label printer"), /Detected name.*Online/);
   await chooseInRow(tableRow(page, "Label printer"), "Show details");
   await waitForText(page.getByRole("dialog"), /Name from the router.*Reported byAccess point/);
   await page.keyboard.press("Escape");

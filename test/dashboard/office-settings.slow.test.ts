@@ -140,6 +140,9 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await field("Limit").fill("900");
   await field("Room").selectOption("lab");
   await field("Hours").selectOption("working");
+  assert.ok(await field("every day").isChecked());
+  await field("Sun").check();
+  await field("every day").check();
   await field("Fri").check();
   await field("Mon").check();
   await save();

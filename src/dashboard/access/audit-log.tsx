@@ -38,7 +38,13 @@ export function AuditLog({ office }: { readonly office: LiveOffice }) {
       sortValue: ({ time }) => Date.parse(time),
       firstOrder: "descending",
     },
-    { key: "pi", title: t("columns.pi"), cell: piOf, sortValue: piOf, onPhone: "labelled" },
+    {
+      key: "pi",
+      title: t("columns.pi"),
+      cell: (row) => <span class="unbroken">{piOf(row)}</span>,
+      sortValue: piOf,
+      onPhone: "labelled",
+    },
   ];
   return (
     <Section id="audit-log">

@@ -120,7 +120,7 @@ export function App() {
             <p>
               {t("footer", { name: source })}{" "}
               <a href="/v1/rooms" target="_blank" rel="noreferrer">
-                {t("rooms")}
+                {t("roomData")}
               </a>
               ,{" "}
               <a href="/metrics" target="_blank" rel="noreferrer">

@@ -37,7 +37,7 @@ export function Header({ office, connection, route }: Props & { readonly route: 
         <Navigation route={route} />
         {isPhone && (
           <a class="alerts-link" href={PROBLEMS_HREF}>
-            <Icon name="problem" />
+            <Icon name="alerts" />
             <span class="visually-hidden">{t("tabs.problems")}</span>
             <ProblemBadge />
           </a>

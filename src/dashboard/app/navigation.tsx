@@ -51,14 +51,14 @@ export function Navigation({ route }: { readonly route: PageRoute }) {
   const hasDraft = useShared(settingsDraft) !== undefined;
   const current = TAB_OF[route.view] ?? route.view;
 
-  const newDevices = isAdministrator && <NewDeviceCount />;
+  const newDevices = (look: CountLook) => isAdministrator && <NewDeviceCount look={look} />;
   const unsaved = hasDraft && <b class="unsaved" role="img" aria-label={t("notSaved")} />;
   const link = (tab: Tab) => (
     <a key={tab} href={HREFS[tab]} aria-current={tab === current ? "page" : undefined}>
-      <Icon name={tab === "problems" ? "problem" : tab} />
+      <Icon name={tab === "problems" ? "alerts" : tab} />
       <span>{t(`tabs.${tab}`)}</span>
       {tab === "problems" && <ProblemBadge />}
-      {tab === "devices" && newDevices}
+      {tab === "devices" && newDevices("labelled")}
       {tab === "settings" && unsaved}
     </a>
   );
@@ -75,7 +75,7 @@ export function Navigation({ route }: { readonly route: PageRoute }) {
       <>
         <Icon name="manage" />
         <span>{t("manage")}</span>
-        {unsaved || newDevices}
+        {unsaved || newDevices("number")}
       </>
     );
     return (
@@ -100,7 +100,10 @@ export function Navigation({ route }: { readonly route: PageRoute }) {
   );
 }
 
-function NewDeviceCount() {
+/** A phone's bottom bar only has room for the number. */
+type CountLook = "labelled" | "number";
+
+function NewDeviceCount({ look }: { readonly look: CountLook }) {
   const t = useTexts("common");
   const [found] = usePolled<DiscoveredDeviceDocument[]>(
     "/v1/discovered-devices?scan=no",
@@ -112,7 +115,7 @@ function NewDeviceCount() {
 
   return (
     <b class="count" role="img" aria-label={t("newDevices", { count })}>
-      {count}
+      {look === "labelled" ? t("newCount", { count }) : count}
     </b>
   );
 }

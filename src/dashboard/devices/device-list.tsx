@@ -132,13 +132,15 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
     {
       key: "signal",
       title: t("columns.signal"),
-      cell: ({ device }) => signalText(device.signal, t),
+      cell: ({ device: { signal } }) =>
+        signal === undefined ? null : t(`signalLevels.${signalQuality(signal)}`),
       sortValue: ({ device }) => device.signal,
+      onPhone: "labelled",
     },
     {
       key: "pi",
       title: t("columns.pi"),
-      cell: (row) => <span class="muted">{piOf(row)}</span>,
+      cell: (row) => <span class="muted unbroken">{piOf(row)}</span>,
       sortValue: piOf,
     },
   ];

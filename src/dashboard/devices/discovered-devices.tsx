@@ -71,7 +71,7 @@ export function DiscoveredDevices({
             <span class="muted">
               {[piName(one.pi, office), signalText(one.signal, t)].filter(Boolean).join(" · ")}
             </span>
-            <span class="muted">{one.where}</span>
+            <span class="muted device-address">{one.where}</span>
             <span class="small">{t("setUp")}</span>
           </summary>
           {one.id === openId && (

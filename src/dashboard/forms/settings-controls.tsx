@@ -175,7 +175,7 @@ function Hours({ common, title, text, changeText }: InputProps) {
         value={from}
         onChange={({ currentTarget: { value } }) => change(value, to || "07:00")}
       />
-      <span aria-hidden="true">–</span>
+      <span aria-hidden="true">{texts.t("to")}</span>
       <input
         type="time"
         aria-label={`${title}: ${texts.t("until")}`}
@@ -281,7 +281,7 @@ function wordsIn(text: string): readonly string[] {
 }
 
 /** Several words: a box for each if they are known, else one text with commas. */
-function Words({ schema, name, id, value, change }: ControlProps) {
+function Words({ schema, name, path, id, value, change }: ControlProps) {
   const { texts, rooms } = useForm();
   const [typed, setTyped] = useState("");
   const shown = value ?? schema.default;
@@ -305,8 +305,24 @@ function Words({ schema, name, id, value, change }: ControlProps) {
   }
   const toggle = (key: string) =>
     chosen.includes(key) ? chosen.filter((one) => one !== key) : [...chosen, key];
+  // In some lists, choosing nothing means everything. They get a box that says so.
+  const everything = optionalText(texts.t, "unrestricted", `${path.split(".")[0]}/${name}`);
   return (
-    <fieldset class="words" id={id}>
+    <fieldset class={options === rooms ? "words in-columns" : "words"} id={id}>
+      {everything && (
+        <label class="everything">
+          <input
+            type="checkbox"
+            checked={chosen.length === 0}
+            onChange={({ currentTarget }) => {
+              // Only choosing another box clears this one.
+              currentTarget.checked = true;
+              if (chosen.length > 0) changeWords([]);
+            }}
+          />
+          {everything}
+        </label>
+      )}
       {options.map(({ key, name: text }) => (
         <label key={key}>
           <input

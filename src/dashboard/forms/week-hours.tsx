@@ -39,6 +39,7 @@ export function WeekHours({ days, change }: Props) {
         </label>
         <span>
           {isOpen ? timeInput(0, texts.t("from")) : texts.t("closed")}
+          {isOpen && <span aria-hidden="true">{texts.t("to")}</span>}
           {isOpen && timeInput(1, texts.t("until"))}
         </span>
       </div>

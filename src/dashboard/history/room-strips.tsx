@@ -4,6 +4,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice } from "../browser/address.ts";
 import { roomHref } from "../browser/route.ts";
+import { type Option, Select } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -63,12 +64,19 @@ export function RoomStrips({ history }: Props) {
     const step = Math.floor((steps * (clientX - left)) / width);
     setPointed(Math.max(0, Math.min(Math.ceil(steps) - 1, step)));
   };
-  const heading = (key: Order, title: string) => {
+  const titleOf = (key: Order) => {
+    if (key === "name") return tCommon("roomColumn");
+    return key === "outside" ? t("outside") : tCommon(key);
+  };
+  const orders = ORDERS.filter((key) => hasRange || key !== "outside").map(
+    (key): Option<Order> => [key, titleOf(key)],
+  );
+  const heading = (key: Order) => {
     const direction = key === "name" || key === "lowest" ? "ascending" : "descending";
     return (
       <th key={key} scope="col" aria-sort={key === order ? direction : undefined}>
         <button type="button" onClick={() => setOrder(key)}>
-          {title}
+          {titleOf(key)}
         </button>
       </th>
     );
@@ -78,10 +86,14 @@ export function RoomStrips({ history }: Props) {
   return (
     <>
       <Legend ranges={ranges} text={text} />
+      {hasRange && <p class="all-hours">{t("allHours")}</p>}
+      <label class="strip-order">
+        {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />
+      </label>
       <table class={hasRange ? "with-range" : undefined} aria-label={tCommon("compareRooms")}>
         <thead>
-          <tr data-label={tCommon("sortBy")}>
-            {heading("name", tCommon("roomColumn"))}
+          <tr>
+            {heading("name")}
             <th scope="col" class="times">
               <span class="visually-hidden">{tCommon("time")}</span>
               {pointed === undefined ? (
@@ -90,8 +102,8 @@ export function RoomStrips({ history }: Props) {
                 <b>{format.dateTime(timeOf(pointed))}</b>
               )}
             </th>
-            {FIGURES.map((one) => heading(one, tCommon(one)))}
-            {hasRange && heading("outside", t("outside"))}
+            {FIGURES.map(heading)}
+            {hasRange && heading("outside")}
           </tr>
         </thead>
         <tbody onPointerLeave={() => setPointed(undefined)}>

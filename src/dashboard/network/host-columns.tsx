@@ -39,7 +39,10 @@ export function useHostColumns(hosts: readonly HostDocument[]): readonly Column<
     {
       key: "maker",
       title: t("columns.maker"),
-      cell: (host) => makerOf(host, tCommon),
+      cell: (host) => {
+        const maker = makerOf(host, tCommon);
+        return host.private_address ? <span class="muted">{maker}</span> : maker;
+      },
       sortValue: (host) => makerOf(host, tCommon) || undefined,
     },
     {
@@ -74,7 +77,7 @@ function HostName({ host }: { host: HostDocument }) {
       {otherNames.length > 0 && <span class="note">{otherNames.join(" · ")} </span>}
       {found && (
         <span class="tag" title={t(`nameSources.${found.source}`)}>
-          {t(`shortNameSources.${found.source}`)}
+          {t("detectedName")}
         </span>
       )}{" "}
       {host.pi !== undefined && <span class="tag">{tCommon("found.pi")}</span>}{" "}

@@ -26,12 +26,7 @@ import { type Locale, useLocale } from "../texts/locale.ts";
 import { alone, type Cause, causesOf, grouped, type ProblemGroup, problemsIn } from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
-
-const LOOKS = {
-  failure: { icon: "failure", tone: "bad" },
-  warning: { icon: "problem", tone: "warning" },
-  notice: { icon: "notice", tone: undefined },
-} as const;
+import { SEVERITY_LOOKS } from "./severity-looks.ts";
 
 /** All problems of this reader, the worst first. */
 export function ProblemsView() {
@@ -87,16 +82,14 @@ export function ProblemsView() {
       title: t("alerts.advice"),
       cell: (group) => (
         <p class="advice">
-          {adviceOf(group, locale)} <LearnMore type={group.first.type} />
+          {withUnbrokenUnits(adviceOf(group, locale))} <LearnMore type={group.first.type} />
         </p>
       ),
     },
     {
       key: "severity",
       title: t("alerts.severity"),
-      cell: ({ first: { severity } }) => (
-        <span class={`severity is-${severity}`}>{t(`alerts.severities.${severity}`)}</span>
-      ),
+      cell: (group) => <SeverityCell group={group} />,
       sortValue: ({ first }) => SEVERITIES.indexOf(first.severity),
       onPhone: "beside",
     },
@@ -136,7 +129,7 @@ function severityOptions(all: ProblemList, { t }: Locale): CountedOption<Problem
       matches: () => true,
     },
     ...SEVERITIES.map((severity) => ({
-      ...LOOKS[severity],
+      ...SEVERITY_LOOKS[severity],
       value: severity,
       title: t(`alerts.counts.${severity}`),
       count: all.filter((one) => one.severity === severity).length,
@@ -145,10 +138,23 @@ function severityOptions(all: ProblemList, { t }: Locale): CountedOption<Problem
   ];
 }
 
+/** A row with several alerts counts them, so that the rows add up to the number of all alerts. */
+function SeverityCell({ group }: { group: ProblemGroup }) {
+  const { t } = useLocale();
+  const { severity } = group.first;
+  const count = problemsIn(group).length;
+  return (
+    <span class={`severity is-${severity}`}>
+      {t(`alerts.severities.${severity}`)}{" "}
+      {count > 1 && <small>{t("alerts.inRow", { count })}</small>}
+    </span>
+  );
+}
+
 function SeverityIcon({ severity }: { severity: Severity }) {
   return (
     <span class={`severity is-${severity}`}>
-      <Icon name={LOOKS[severity].icon} />
+      <Icon name={SEVERITY_LOOKS[severity].icon} />
     </span>
   );
 }
@@ -209,7 +215,7 @@ function Entry({ problem, effects }: Cause) {
         <a href={hrefOf(problem)}>{titleOf(problem, locale)}</a>
         <span> {placeOf(problem)} </span>
         <p class="advice">
-          {sentenceOf(problem, locale)} <LearnMore type={problem.type} />
+          {withUnbrokenUnits(sentenceOf(problem, locale))} <LearnMore type={problem.type} />
         </p>
       </div>
       {effects.length > 0 && <Effects effects={effects} />}
@@ -223,9 +229,9 @@ export function Sentences({ problems }: { problems: ProblemList }) {
     <>
       {problems.map((one) => (
         <div key={one.id} class={`problem is-${one.severity}`}>
-          <Icon name={LOOKS[one.severity].icon} />
+          <Icon name={SEVERITY_LOOKS[one.severity].icon} />
           <p>
-            {sentenceOf(one, locale)} <LearnMore type={one.type} />
+            {withUnbrokenUnits(sentenceOf(one, locale))} <LearnMore type={one.type} />
           </p>
         </div>
       ))}
@@ -275,6 +281,20 @@ export function sentenceOf(problem: Problem, { settings, format }: Locale): stri
 
   // A driver's error is only a clause. Other sentences may begin with a name, such as "lab-pi".
   return `${sentence.charAt(0).toUpperCase()}${withoutFullStop(sentence.slice(1))}.`;
+}
+
+/** Keeps each value or range, such as "19–25 °C", on one line with its unit. */
+function withUnbrokenUnits(sentence: string) {
+  // Splitting by a group leaves the values at the odd positions.
+  return sentence.split(/(\d[\d.,–]*\s(?:°[CF]|ppm|%))/).map((part, at) =>
+    at % 2 === 0 ? (
+      part
+    ) : (
+      <span key={at} class="unbroken">
+        {part}
+      </span>
+    ),
+  );
 }
 
 /** More Pis with the same problem are only counted. */

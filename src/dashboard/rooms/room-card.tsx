@@ -14,6 +14,7 @@ import { Icon, isIcon } from "../parts/icon.tsx";
 import { Status, type Tone } from "../parts/layout.tsx";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
+import { SEVERITY_LOOKS } from "../problems/severity-looks.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
@@ -183,7 +184,8 @@ export function LimitArrow({ kind, problems, children }: LimitArrowProps) {
 export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
   const locale = useLocale();
   const { t } = locale;
-  if (problems.length === 0) return null;
+  const [worst] = problems;
+  if (worst === undefined) return null;
 
   const isSilent = lookOf(problems) === "silent";
   const stale = isSilent ? undefined : problems.find((one) => isOfType(one, "reading-stale"));
@@ -196,7 +198,7 @@ export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems
   ].filter(Boolean);
   return (
     <span class="room-trouble">
-      <Icon name="problem" /> {isSilent && <SilentFor room={room} />}
+      <Icon name={SEVERITY_LOOKS[worst.severity].icon} /> {isSilent && <SilentFor room={room} />}
       {isSilent && reasons.length > 0 && " · "}
       {reasons.join(" · ")}
     </span>

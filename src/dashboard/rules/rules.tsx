@@ -105,12 +105,13 @@ function Editor({ schema, path, value, change }: ListProps) {
     <div class="editor">
       <CauseLine draft={draft} />
       <ConditionLine draft={draft} />
-      <Input draft={draft} name="days" lead={t("rules.onlyOn")} />
+      <Input draft={draft} name="days" lead={t("rules.applies")} />
       {cause && (
         <Input
           draft={draft}
           name="say"
           lead={t("rules.say")}
+          schema={{ ...schema.properties?.say, examples: [t("rules.adviceHint")] }}
           value={adviceIn(language, rule.say ?? "")}
         />
       )}
@@ -257,7 +258,7 @@ function Choice({
 }
 
 /** By default, the input shows and changes the rule's field called `name`. */
-interface InputProps extends PartProps, Partial<Pick<ListProps, "value" | "change">> {
+interface InputProps extends PartProps, Partial<Pick<ListProps, "schema" | "value" | "change">> {
   readonly name: string;
   /** The words in front of the input. Without them, only screen readers get a label. */
   readonly lead?: string;
