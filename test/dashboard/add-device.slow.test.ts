@@ -141,7 +141,7 @@ test("a plug is adopted and switched, and gets another Pi and a password", { ski
   await field("Name").fill("Lamp");
   await field("Name").press("Enter");
   await page.getByRole("heading", { name: "Lamp" }).waitFor();
-  await page.getByRole("radio", { name: "On", exact: true }).click();
+  await page.getByRole("radio", { name: "Turn on" }).click();
   await page.locator(".actuator-state .actuator.on").waitFor();
   assert.equal(plug.isOn, true);
 
@@ -156,7 +156,7 @@ test("a plug is adopted and switched, and gets another Pi and a password", { ski
   await press("Save");
   await page.getByRole("link", { name: `pi-${other.number}` }).waitFor();
   await until("it has a password", () => lamp()?.has_password === true);
-  await page.getByRole("radio", { name: "Off", exact: true }).click();
+  await page.getByRole("radio", { name: "Turn off" }).click();
   await page.locator(".actuator-state .actuator.off").waitFor();
   assert.equal(plug.isOn, false);
 });

@@ -204,7 +204,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await tap("Use 21.0° until midnight");
       await thermostat.getByRole("button", { name: "Resume schedule" }).waitFor();
       await tap("More thermostat actions");
-      await tap("Save energy until midnight");
+      await tap("Use eco (16.0°) until midnight");
       await waitForText(thermostat, /Target 16\.0°.*Using the eco temperature until midnight/);
       // One press ends the eco preset, because half a degree more would warm nobody.
       await tap("Raise the target");
@@ -235,7 +235,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await page.getByRole("checkbox", { name: "Sunday" }).check();
       await press("Save");
       await until("it has its own hours", async () => (await stored())?.hours.sunday !== "closed");
-      await page.locator(".actuators").getByRole("radio", { name: "Off" }).click();
+      await page.locator(".actuators").getByRole("radio", { name: "Turn off" }).click();
       await waitForText(page.locator(".thermostat .fault"), /^stove: .* switched it off\./);
       await looksRight("thermostat");
       await press("Use the office's hours");

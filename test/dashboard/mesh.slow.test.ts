@@ -173,7 +173,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     return readings.includes('"contact"');
   };
   await until("the window contact is heard", hasContact, MEET_MS_MAX);
-  await page.getByRole("link", { name: "Unplug a Pi" }).waitFor();
+  await page.getByRole("link", { name: "Simulate failure" }).waitFor();
 
   // The page shows floor plan changes from another node, and can move another Pi.
   await demo.administrator.change(second, [placeChange("kitchen", { x: 0.25, y: 0.5 })]);

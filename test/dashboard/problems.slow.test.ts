@@ -135,7 +135,7 @@ test("one tap leads from every view to all problems, which say what to do", {
   const { page, problems } = await openPage(browser, context, port, {
     extraHTTPHeaders: AS_ADMINISTRATOR,
   });
-  await waitForText(page.locator(".glance"), /^library-pi is offline.*and more/);
+  await waitForText(page.locator(".glance"), /^library-pi is offline.*\d+ alerts in total/);
   await waitForText(card(page, "Kitchen"), /Thermometer has a/);
   await screenshot(page, "problems-first");
 

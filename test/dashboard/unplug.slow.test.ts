@@ -66,7 +66,7 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
   const page = await visit(browser, dashboard, WALL);
   const errors: string[] = [];
   page.on("pageerror", ({ message }) => errors.push(message));
-  await page.getByRole("link", { name: "Unplug a Pi" }).click();
+  await page.getByRole("link", { name: "Simulate failure" }).click();
   await page.getByText("open-space-pi is controlling the lab's heater").waitFor();
   await page.getByText("5 Pis, 7 connections").waitFor();
 

@@ -218,7 +218,7 @@ const SIGNS = {
   lisbon:
     /^In use until 13:00 Bookings 10:00–12:00 .* 15:00–16:00 .*room Porto until 14:00 Air 21.5 °C stuffy/,
   porto: /^Free until 14:00 Bookings 14:00–15:00 Design review Air/,
-  braga: /^Booked until 12:00 No-show /,
+  braga: /^Booked until 12:00 No one has arrived /,
   evora: /^In use Not booked Bookings No more bookings today \w{3} 09:00–10:00 /,
   long: /^In use until 12:00 .* Nearest free room Porto Floor 1, until 14:00/,
   "only-calendar": /^Booked until \w{3} 12:00 Bookings 10:00–\w{3} 12:00 /,
@@ -286,7 +286,9 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   const wall = page.getByRole("link", { name: "Wall screen for this floor" });
   assert.equal(await wall.getAttribute("target"), "_blank");
   await page.goto(`http://127.0.0.1:${port}${await wall.getAttribute("href")}`);
-  await page.locator(".wall-tile", { hasText: /Braga.*No-show.*Booked until 12:00/ }).waitFor();
+  await page
+    .locator(".wall-tile", { hasText: /Braga.*Booked until 12:00.*No one has arrived/ })
+    .waitFor();
   const names = await page.locator(".wall h1, .wall-tile h2").allTextContents();
   assert.deepEqual(names, ["Floor 1", "Braga", "Evora", "Kitchen", "Lisbon", "Porto"]);
   assert.equal(await page.locator(".glance").textContent(), "2 rooms are stuffy1 room free");
@@ -295,6 +297,10 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   const tile = await card(page, "Only calendar").textContent();
   await screenshot(page, "wall-booked");
   assert.equal(tile?.match(/Booked/g)?.length, 1);
+
+  // If the rooms need several pages, each page shows one floor and names it.
+  await page.setViewportSize({ width: 960, height: 600 });
+  await page.locator(".wall-page", { hasText: /^Floor \d \d \/ 3$/ }).waitFor();
 
   // On a phone, the choice of floors must not cover the navigation.
   await page.setViewportSize(PHONE);

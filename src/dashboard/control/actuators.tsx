@@ -82,8 +82,10 @@ function titleOf({ name, kind }: ActuatorDocument, all: Actuators, { t }: Locale
 
 /** The state that the device confirms, else the last command marked as unconfirmed. */
 export function actuatorLabel(actuator: ActuatorDocument, t: TFunction<"common">): string {
-  const { state, sent, desired, kind, problem } = actuator;
-  if (state === "off" && actuator.unit_mode && actuator.unit_mode !== "off") return t("unitIdle");
+  const { state, sent, desired, kind, problem, reason, unit_mode } = actuator;
+  // "Off" would suggest that the device won't start by itself.
+  const isWaiting = reason.type === "thermostat" || (unit_mode && unit_mode !== "off");
+  if (state === "off" && isWaiting) return t("idle");
   if (state !== null) return t(`switched.${state}`, { context: kind });
   if (desired === null) return t("switched.unknown");
   if (sent === null || problem !== undefined) return t("unconfirmed");
@@ -145,6 +147,7 @@ interface RoomActuatorsProps {
 
 /** The actuators of a room on its card: one button each. */
 export function CardActuators({ actuators, room }: RoomActuatorsProps) {
+  const locale = useLocale();
   // The word "unconfirmed" leaves no room for a second one.
   const count = actuators.slice(0, ON_CARD_MAX).some(({ state }) => !state) ? 1 : ON_CARD_MAX;
   return (
@@ -152,21 +155,22 @@ export function CardActuators({ actuators, room }: RoomActuatorsProps) {
       {actuators.slice(0, count).map((actuator) => (
         <CardActuator
           key={actuator.actuator}
-          actuator={withCurrentValue(actuator, room)}
+          actuator={actuator}
           all={actuators}
+          explanation={explanationOf(actuator, room, locale)}
         />
       ))}
     </div>
   );
 }
 
-function CardActuator({
-  actuator,
-  all,
-}: {
+interface ActuatorProps {
   readonly actuator: ActuatorDocument;
   readonly all: Actuators;
-}) {
+  readonly explanation: string;
+}
+
+function CardActuator({ actuator, all, explanation }: ActuatorProps) {
   const locale = useLocale();
   const { t } = locale;
   const { kind, state, desired, mode, room } = actuator;
@@ -193,14 +197,14 @@ function CardActuator({
           type="button"
           class={look}
           aria-pressed={isOn}
-          title={explanationOf(actuator, locale)}
+          title={explanation}
           disabled={isSending}
           onClick={toggle}
         >
           {shown}
         </button>
       ) : (
-        <span class={look} title={explanationOf(actuator, locale)}>
+        <span class={look} title={explanation}>
           {shown}
         </span>
       )}
@@ -209,9 +213,15 @@ function CardActuator({
   );
 }
 
+interface PanelProps extends RoomActuatorsProps {
+  /** The `text` of a next change that the page already shows elsewhere. It isn't repeated. */
+  readonly shownNext?: string | undefined;
+}
+
 /** All actuators of a room on its own page: why they are on or off, and how to switch them. */
-export function RoomActuators({ actuators, room }: RoomActuatorsProps) {
-  const t = useTexts("common");
+export function RoomActuators({ actuators, room, shownNext }: PanelProps) {
+  const locale = useLocale();
+  const { t } = locale;
   const user = useUser();
   const isAllowed = actuators.some(({ room }) => may(user, "switch", room));
   return (
@@ -220,8 +230,9 @@ export function RoomActuators({ actuators, room }: RoomActuatorsProps) {
         {actuators.map((actuator) => (
           <RoomActuator
             key={actuator.actuator}
-            actuator={withCurrentValue(actuator, room)}
+            actuator={actuator}
             all={actuators}
+            explanation={explanationOf(actuator, room, locale, shownNext)}
           />
         ))}
       </ul>
@@ -231,13 +242,7 @@ export function RoomActuators({ actuators, room }: RoomActuatorsProps) {
   );
 }
 
-function RoomActuator({
-  actuator,
-  all,
-}: {
-  readonly actuator: ActuatorDocument;
-  readonly all: Actuators;
-}) {
+function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
   const locale = useLocale();
   const { t, format } = locale;
   const { kind, state, desired, sent, mode, room, reason, setpoint, unit_mode } = actuator;
@@ -257,7 +262,7 @@ function RoomActuator({
         <span class={`actuator ${kind} ${state ?? "unknown"}`}>
           <Icon name={kind} /> {title} <b>{actuatorLabel(actuator, t)}</b>
         </span>
-        <span>{explanationOf(actuator, locale)}</span>
+        <span>{explanation}</span>
       </p>
       {may(useUser(), "switch", room) && (
         <div class="actuator-actions">
@@ -338,20 +343,43 @@ function SwitchEvents({
 }
 
 /** Why an actuator is on or off, and what will change that. */
-function explanationOf(actuator: ActuatorDocument, locale: Locale): string {
-  const reason = reasonOf(actuator, locale);
+function explanationOf(
+  actuator: ActuatorDocument,
+  room: RoomDocument,
+  locale: Locale,
+  shownNext?: string,
+): string {
+  const reason = reasonOf(withCurrentValue(actuator, room), locale);
   const next = besidesOverride(actuator.next);
-  return next === undefined ? reason : `${reason} ${nextChangeText(next, locale, actuator.kind)}`;
+  if (next === undefined || next.text === shownNext || regulatesItself(actuator)) return reason;
+  return `${reason} ${nextChangeText(next, { actuators: [actuator], room }, locale)}`;
 }
 
-/** Says what will change the state of an actuator. Times are those of the office. */
+/**
+ * Whether an air conditioner holds the target by itself. Its next change is then only a safeguard
+ * well beyond the target, which people would take for the temperature that it aims at.
+ */
+function regulatesItself({ reason }: ActuatorDocument): boolean {
+  return reason.type === "unit";
+}
+
+/** Says what will change the state of these actuators. Times are those of the office. */
 export function nextChangeText(
   next: NextChange,
-  { format, settings }: Locale,
-  kind?: ActuatorDocument["kind"],
+  { actuators, room }: RoomActuatorsProps,
+  { t, format, settings }: Locale,
 ): string {
-  const figures = { quantity: unbrokenQuantity(format), clock: format.officeClock };
-  return explainNextChange(next, settings.language, figures, kind);
+  const quantity = unbrokenQuantity(format);
+  if (next.type === "threshold" && next.job !== undefined) {
+    if (next.to === "off" && actuators.some(regulatesItself)) return t("unitRegulates");
+
+    const now = quantity(next.kind, Number(room.readings[next.kind]?.value));
+    const isReached = next.to === "on" && now === quantity(next.kind, next.value);
+    if (isReached) return t(`atThreshold.${next.job}`);
+  }
+
+  const figures = { quantity, clock: format.officeClock };
+  return explainNextChange(next, settings.language, figures, actuators[0]?.kind);
 }
 
 /** One sentence: why an actuator is on or off, and until when if somebody switched it manually. */

@@ -8,7 +8,7 @@ export function DemoLink() {
   if (!isDemo) return null;
   return (
     <a class="button secondary" href="#/pis">
-      {t("tryUnplugging")} <span aria-hidden="true">→</span>
+      {t("tryUnplugging")}
     </a>
   );
 }

@@ -93,58 +93,41 @@ export function drawBackdrop(plot: uPlot, canvas: Canvas): void {
   ctx.restore();
 }
 
-/** Names the comfort range at its upper edge, and the target. It draws in front of the lines. */
-export function drawLabels(plot: uPlot, canvas: Canvas): void {
-  const { backdrop, font, colour, t } = canvas;
+/** Names the comfort range at its upper edge, in front of the lines. */
+export function drawComfortLabel(plot: uPlot, canvas: Canvas): void {
+  const { backdrop, font, colour } = canvas;
+  const comfort = backdrop.comfort.at(-1);
+  if (comfort === undefined) return;
+
   const { ctx } = plot;
   const { x, y } = positions(plot);
   const gap = LABEL_GAP_PX * devicePixelRatio;
   const height = LABEL_PX * devicePixelRatio;
-  const label = (text: string, variable: string, left: number, top: number) => {
-    const { width } = ctx.measureText(text);
-    ctx.fillStyle = colour("--surface");
-    ctx.fillRect(left - gap / 2, top - gap / 3, width + gap, height + gap / 2);
-    ctx.fillStyle = colour(variable);
-    ctx.fillText(text, left, top);
-  };
   ctx.save();
   ctx.font = `${height}px ${font}`;
   ctx.textBaseline = "top";
   ctx.textAlign = "left";
 
-  const comfort = backdrop.comfort.at(-1);
-  if (comfort !== undefined) {
-    const text = comfortText(canvas) ?? "";
-    const { width } = ctx.measureText(text);
-    const top = y(comfort.high) + gap;
-    const places = [x(comfort.toS) - gap - width];
-    for (let left = plot.bbox.left + gap; left < (places[0] ?? 0); left += width / 2) {
-      places.push(left);
-    }
+  const text = comfortText(canvas) ?? "";
+  const { width } = ctx.measureText(text);
+  const top = y(comfort.high) + gap;
+  const bottom = top + height + gap;
+  const rightmost = x(comfort.toS) - gap - width;
+  const places = [rightmost];
+  for (let left = plot.bbox.left + gap; left < rightmost; left += width / 2) places.push(left);
 
-    // The label must not hide a peak, so it moves along the edge until no line crosses it.
-    const isClear = (left: number) => !crossesLine(plot, left, left + width, top + height + gap);
-    label(text, "--good", places.find(isClear) ?? places[0] ?? 0, top);
-  }
+  // The label moves along the edge until it hides neither a peak nor, if possible, the target.
+  const clear = places.filter((left) => !crossesLine(plot, left, left + width, bottom));
+  const hidesTarget = (left: number) =>
+    backdrop.targets.some(
+      ({ fromS, toS, value }) => x(fromS) <= left + width && x(toS) >= left && y(value) < bottom,
+    );
+  const left = clear.find((one) => !hidesTarget(one)) ?? clear[0] ?? rightmost;
 
-  // The label goes where the room's line is furthest away, on a stretch that is wide enough.
-  const width = ctx.measureText(t("target")).width;
-  const [best] = backdrop.targets
-    .filter(({ fromS, toS }) => x(toS) - x(fromS) >= width)
-    .map(({ fromS, toS, value }) => {
-      const atS = (fromS + toS) / 2;
-      const measured = plot.data[1]?.[plot.valToIdx(atS)] ?? value;
-      return { atS, value, distance: Math.abs(measured - value), isAbove: measured < value };
-    })
-    .sort((one, other) => other.distance - one.distance);
-  if (best) {
-    // It goes on the side that faces away from that line, unless the chart ends there.
-    const above = y(best.value) - gap - height;
-    const below = y(best.value) + gap;
-    const fitsBelow = below + height <= plot.bbox.top + plot.bbox.height;
-    const goesAbove = above >= plot.bbox.top && (best.isAbove || !fitsBelow);
-    label(t("target"), "--warm", x(best.atS) - width / 2, goesAbove ? above : below);
-  }
+  ctx.fillStyle = colour("--surface");
+  ctx.fillRect(left - gap / 2, top - gap / 3, width + gap, height + gap / 2);
+  ctx.fillStyle = colour("--good");
+  ctx.fillText(text, left, top);
   ctx.restore();
 }
 

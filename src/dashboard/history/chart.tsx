@@ -10,7 +10,7 @@ import {
   type Canvas,
   comfortText,
   drawBackdrop,
-  drawLabels,
+  drawComfortLabel,
   TARGET_DASH,
 } from "./backdrop.ts";
 import type { RoomSeries } from "./history.ts";
@@ -226,7 +226,7 @@ function chartFrame(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
         },
       ],
       drawAxes: [(plot) => drawBackdrop(plot, canvas)],
-      draw: [(plot) => drawLabels(plot, canvas)],
+      draw: [(plot) => drawComfortLabel(plot, canvas)],
     },
   } satisfies Omit<uPlot.Options, "width" | "series">;
 }

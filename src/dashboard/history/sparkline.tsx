@@ -92,6 +92,9 @@ function useRecentSeries(
     const refresh = async () => {
       clearTimeout(timer);
       if (!isVisible || isLoading) return;
+
+      // Another element may have loaded this series since this one was created.
+      setSeries((shown) => cache.get(key)?.series ?? shown);
       const waitMs = (cache.get(key)?.dueMs ?? 0) - performance.now();
       if (waitMs > 0) {
         timer = window.setTimeout(() => void refresh(), waitMs);
@@ -100,7 +103,6 @@ function useRecentSeries(
       isLoading = true;
       await load(key, { room, kind });
       isLoading = false;
-      setSeries(cache.get(key)?.series);
       void refresh();
     };
     const observer = new IntersectionObserver((entries) => {

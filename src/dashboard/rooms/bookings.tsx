@@ -9,7 +9,7 @@ interface Props {
 }
 
 /** For example "Booked until 11:00". Nothing if the bookings are unknown. */
-export function BookingLine({ calendar }: Props) {
+export function BookingLine({ room, calendar }: Props & { readonly room: RoomDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
   const text = useTimedText(() => {
@@ -18,9 +18,17 @@ export function BookingLine({ calendar }: Props) {
     if (until !== undefined) return t("bookings.until", { time: format.officeClock(until) });
     if (from && format.isOfficeToday(from))
       return t("bookings.from", { time: format.officeClock(from) });
-    return isOutdated(calendar) ? "" : t("bookings.notBooked");
+    // The word "Free" already says that a room isn't booked.
+    return isOutdated(calendar) || room.state === "free" ? "" : t("bookings.notBooked");
   });
   return text === "" ? null : <span class="booking">{text}</span>;
+}
+
+/** Says so if a booked room is still empty. */
+export function NoShowNote({ room }: { readonly room: RoomDocument }) {
+  const t = useTexts("common");
+  if (room.state_reason !== "nobody-came") return null;
+  return <span class="booking">{t("presences.nobody-came")}</span>;
 }
 
 /** For example "Free until 09:30". Empty unless the room is free and has a booking later today. */

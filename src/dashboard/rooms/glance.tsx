@@ -61,7 +61,9 @@ function troubleParts(problems: ProblemList, locale: Locale): GlancePart[] {
   const named = titles.filter(
     (_, at) => at === 0 || titles.slice(0, at + 1).join("").length <= TITLES_LENGTH_MAX,
   );
-  if (named.length < titles.length) named.push(locale.t("moreProblems"));
+  if (named.length < titles.length) {
+    named.push(locale.t("problemTotal", { number: problems.length }));
+  }
   return named.map((text) => ({ tone: "trouble", text, href: PROBLEMS_HREF }));
 }
 

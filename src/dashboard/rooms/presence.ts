@@ -8,7 +8,8 @@ export function presenceText(room: RoomDocument, t: TFunction<"common">): string
   const { count } = occupancy;
   if (reason === "no-source") return undefined;
   if (reason === "sensor-offline" && count !== null) return t("lastCounted", { count });
-  if (reason !== null) return t(`presences.${reason}`);
+  // A booking holds even if no one has arrived, so the room is still called booked.
+  if (reason !== null && reason !== "nobody-came") return t(`presences.${reason}`);
   return state === "in-use" && count ? t("peopleHere", { count }) : t(`presences.${state}`);
 }
 

@@ -20,7 +20,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { appliedTarget, ThermostatBadge } from "../thermostats/badge.tsx";
 import { EmptyReason, runsWhileEmpty } from "../thermostats/empty-reason.tsx";
 import { lastTarget, Target, useRecentUndo } from "../thermostats/target.tsx";
-import { BookingLine, useFreeUntil } from "./bookings.tsx";
+import { BookingLine, NoShowNote, useFreeUntil } from "./bookings.tsx";
 import { bookedUntil, presenceText } from "./presence.ts";
 import type { RoomRow } from "./room-rows.ts";
 import { useShownRoom } from "./shown-rooms.ts";
@@ -49,9 +49,9 @@ const STATE_TONES: Partial<Record<RoomDocument["state"], Tone>> = {
 
 /** The problems that mean that a value is outside its comfortable range. */
 const LIMITS = [
-  { type: "room-stuffy", look: "stuffy", kind: "co2", tone: "warning", arrow: "up" },
-  { type: "room-warm", look: "warm", kind: "temperature", tone: "warm", arrow: "up" },
-  { type: "room-cold", look: "cold", kind: "temperature", tone: "cold", arrow: "down" },
+  { type: "room-stuffy", look: "stuffy", kind: "co2", tone: "warning" },
+  { type: "room-warm", look: "warm", kind: "temperature", tone: "warm" },
+  { type: "room-cold", look: "cold", kind: "temperature", tone: "cold" },
 ] as const;
 
 function passedLimits(problems: ProblemList) {
@@ -97,9 +97,9 @@ export const RoomCard = memo(function Card(props: RoomRow) {
       <div class="card-main">
         {main === undefined && !calendar && <span class="muted">{t("noReadings")}</span>}
         {main !== undefined && (
-          <LimitArrow kind={main.kind} problems={problems}>
+          <LimitColour kind={main.kind} problems={problems}>
             <MainReading {...main} />
-          </LimitArrow>
+          </LimitColour>
         )}
         {hasTarget && (
           <Target
@@ -108,6 +108,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
             scheduled={targetC}
             temperature={temperature}
             undo={undo}
+            action={thermostat?.action}
           />
         )}
         {isPaused && <ThermostatBadge thermostat={thermostat} />}
@@ -150,34 +151,29 @@ export const RoomCard = memo(function Card(props: RoomRow) {
 });
 
 /** Says why an empty room is heated or cooled, or else at which value or time a device switches. */
-function NextStep({ room, thermostat, actuators }: RoomRow) {
+function NextStep({ room, thermostat, actuators = [] }: RoomRow) {
   const locale = useLocale();
   if (thermostat && runsWhileEmpty(room, thermostat)) {
     return <EmptyReason thermostat={thermostat} />;
   }
 
-  const next = thermostat ? thermostat.next : actuators?.[0]?.next;
+  const next = thermostat ? thermostat.next : actuators[0]?.next;
   // The sentences about other events are too long for a card. The room's page has them.
   if (next === undefined || !(next.type === "threshold" || "at" in next)) return null;
-  return <span class="card-reason">{nextChangeText(next, locale, actuators?.[0]?.kind)}</span>;
+  return <span class="card-reason">{nextChangeText(next, { actuators, room }, locale)}</span>;
 }
 
-interface LimitArrowProps {
+interface LimitColourProps {
   readonly kind: ReadingKind;
   readonly problems: ProblemList;
   readonly children: ComponentChildren;
 }
 
-/** Gives a value a colour and an arrow if it is outside its comfortable range. */
-export function LimitArrow({ kind, problems, children }: LimitArrowProps) {
+/** Colours a value that is outside its comfortable range. `RoomTrouble` says so in words. */
+export function LimitColour({ kind, problems, children }: LimitColourProps) {
   const limit = passedLimits(problems).find((one) => one.kind === kind);
   if (limit === undefined) return <>{children}</>;
-  return (
-    <div class={`past-limit tone-${limit.tone}`}>
-      {children}
-      <Icon name={limit.arrow} />
-    </div>
-  );
+  return <div class={`past-limit tone-${limit.tone}`}>{children}</div>;
 }
 
 /** Says why a room needs attention. It names the first few reasons, and the alerts have all. */
@@ -194,7 +190,7 @@ export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems
     ...passedLimits(problems).map(({ look }) => t(`roomLooks.${look}`)),
     stale && t("roomList.staleReading", { device: stale.figures.device }),
     first,
-    more.length > 0 && t("moreProblems"),
+    more.length > 0 && t("moreProblems", { number: more.length }),
   ].filter(Boolean);
   return (
     <span class="room-trouble">
@@ -210,17 +206,19 @@ export function RoomState({ room, calendar }: { room: RoomDocument } & Pick<Room
   const freeUntil = useFreeUntil(room, calendar);
   if (freeUntil !== "") return <Status tone="good">{freeUntil}</Status>;
 
-  const isJustBooked = room.state === "booked" && room.state_reason === null;
-  if (isJustBooked && calendar && bookedUntil(calendar)) {
+  if (room.state === "booked" && calendar && bookedUntil(calendar)) {
     return (
-      <Status tone="taken">
-        <BookingLine calendar={calendar} />
-      </Status>
+      <>
+        <Status tone="taken">
+          <BookingLine room={room} calendar={calendar} />
+        </Status>{" "}
+        <NoShowNote room={room} />
+      </>
     );
   }
   return (
     <>
-      <PresenceTag room={room} /> {calendar && <BookingLine calendar={calendar} />}
+      <PresenceTag room={room} /> {calendar && <BookingLine room={room} calendar={calendar} />}
     </>
   );
 }
@@ -242,9 +240,8 @@ function PresenceTag({ room }: { room: RoomDocument }) {
   const presence = presenceText(room, t);
   if (presence === undefined) return null;
 
-  const tone = STATE_TONES[room.state] ?? "neutral";
   return (
-    <Status tone={room.state_reason === "nobody-came" ? "warning" : tone}>
+    <Status tone={STATE_TONES[room.state] ?? "neutral"}>
       <span class="visually-hidden">{t("presence")} </span>
       {presence}
     </Status>
@@ -303,12 +300,12 @@ function OtherReading({ kind, reading, problems }: KindReading & Pick<RoomRow, "
         <span class={isIcon(kind) ? "visually-hidden" : undefined}>{title}</span>
       </dt>{" "}
       <dd>
-        <LimitArrow kind={kind} problems={problems}>
+        <LimitColour kind={kind} problems={problems}>
           <span>
             <span class="value">{format.value(kind, reading.value)}</span>{" "}
             {format.unit(reading.unit)}
           </span>
-        </LimitArrow>
+        </LimitColour>
         {reading.stale && !isRoomStale && <span class="note"> {t("stale")}</span>}
       </dd>
     </div>

@@ -11,7 +11,7 @@ import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import {
   currentTemperature,
-  LimitArrow,
+  LimitColour,
   RoomState,
   RoomTrouble,
   shownReadings,
@@ -117,9 +117,9 @@ const ReadingCell = memo(function Reading(props: CellProps & { readonly kind: Li
     );
   }
   return (
-    <LimitArrow kind={kind} problems={problems}>
+    <LimitColour kind={kind} problems={problems}>
       {value}
-    </LimitArrow>
+    </LimitColour>
   );
 });
 

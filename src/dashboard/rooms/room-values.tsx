@@ -10,9 +10,9 @@ import { shownReadings } from "./room-card.tsx";
 
 /** The ways in which a value can be outside the comfort range. */
 const DISCOMFORTS = [
-  { look: "warm", kind: "temperature", tone: "warm", icon: "up" },
-  { look: "cold", kind: "temperature", tone: "cold", icon: "down" },
-  { look: "stuffy", kind: "co2", tone: "warm", icon: "up" },
+  { look: "warm", kind: "temperature", tone: "warm" },
+  { look: "cold", kind: "temperature", tone: "cold" },
+  { look: "stuffy", kind: "co2", tone: "warm" },
 ] as const satisfies readonly { tone: Tone; [more: string]: string }[];
 
 type KindReading = ReturnType<typeof shownReadings>[number];
@@ -81,7 +81,7 @@ function TileContent({ kind, reading, problems }: KindReading & { problems: Prob
       )}
       {discomfort && (
         <span class={`why tone-${tone}`}>
-          <Icon name={discomfort.icon} /> {t(`discomforts.${discomfort.look}`)}
+          <Icon name="problem" /> {t(`discomforts.${discomfort.look}`)}
         </span>
       )}
     </>

@@ -85,7 +85,13 @@ function RoomPage({ office, document }: Props) {
         <div class="room-main">
           <RoomValues room={document} chosen={charted.kind} choose={choose} />
           <History measurements={measurements} others={others} />
-          {actuators !== undefined && <RoomActuators actuators={actuators} room={document} />}
+          {actuators !== undefined && (
+            <RoomActuators
+              actuators={actuators}
+              room={document}
+              shownNext={thermostat?.next?.text}
+            />
+          )}
           <DeviceList office={office} room={room} />
           <Sources document={document} />
         </div>

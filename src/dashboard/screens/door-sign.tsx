@@ -106,8 +106,12 @@ function signState(
   const word = t(`presences.${state}`);
   const until = calendar && untilText(bookedUntil(calendar));
   const isUnbooked = calendar?.now === "not-booked";
-  const notes = [text === word ? [] : text, isUnbooked ? t("bookings.notBooked") : []];
-  return { state, word, until, note: notes.flat().join(" · ") };
+  const notes = [
+    text !== word && text,
+    room.state_reason === "nobody-came" && t("presences.nobody-came"),
+    isUnbooked && t("bookings.notBooked"),
+  ];
+  return { state, word, until, note: notes.filter(Boolean).join(" · ") };
 }
 
 function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument }) {

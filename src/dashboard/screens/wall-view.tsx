@@ -8,13 +8,13 @@ import { roomHref } from "../browser/route.ts";
 import { useTimedText } from "../browser/use-now.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { isAllSimulated } from "../demo/demo-data.ts";
-import { floorsOf } from "../floors/floors.tsx";
+import { type Floor, floorsOf } from "../floors/floors.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { peopleIn, unknownPeopleText } from "../people/whos-in.tsx";
 import { titlesOf, useProblems } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
-import { BookingLine } from "../rooms/bookings.tsx";
+import { BookingLine, NoShowNote } from "../rooms/bookings.tsx";
 import { Glance } from "../rooms/glance.tsx";
 import { bookedUntil, presenceText, stateClass } from "../rooms/presence.ts";
 import { currentTemperature, MainReading, SilentFor, shownReadings } from "../rooms/room-card.tsx";
@@ -36,6 +36,8 @@ const SIZE_MIN = 0.6;
 /** This many letters fit into a tile at full size. */
 const NAME_LENGTH = 10.8;
 const STATE_LENGTH = 15;
+/** All names up to this length have the same size. Longer ones don't shrink the others. */
+const EVEN_NAME_LENGTH_MAX = 14;
 /** The best shape of a tile: width by height. */
 const TILE_RATIO = 1.35;
 /** The screen is dark at these hours if no room is taken. */
@@ -57,14 +59,15 @@ export function WallView({ office, connection }: ScreenProps) {
   const capacity =
     Math.max(1, Math.floor(width / TILE_WIDTH_MIN)) *
     Math.max(1, Math.floor((height * TILES_SHARE) / TILE_HEIGHT_MIN));
-  const pages = Math.ceil(rooms.length / capacity);
-  const page = useTimedText((nowMs) => String(Math.floor(nowMs / PAGE_MS) % Math.max(1, pages)));
-  const first = Number(page) * capacity;
-  const shown = rooms.slice(first, first + capacity);
+  const isPaged = rooms.length > capacity;
+  const pages = isPaged ? pagesOf(floor ? [floor] : floors, capacity) : [];
+  const page = useTimedText((nowMs) => String(Math.floor(nowMs / PAGE_MS) % (pages.length || 1)));
+  const { title, rooms: shown } = pages[Number(page)] ?? { title: "", rooms };
+  const longestName = Math.max(...rooms.map(({ room }) => roomName(room).length));
   const names = peopleIn(office);
   const unknown = unknownPeopleText(office, t);
   const pageHost = new URL(lastingUrl(location.origin, office.self.office_url)).host;
-  const tiles = pages > 1 ? capacity : rooms.length + 1;
+  const tiles = isPaged ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
   const isNight = useNight(rooms);
   const here = FLOOR === null ? office : limitedTo(office, rooms);
@@ -79,18 +82,18 @@ export function WallView({ office, connection }: ScreenProps) {
         <Glance office={here} problems={problems} counts="text" />
         {isAllSimulated(office) && <span class="tag">{t("simulatedData")}</span>}
         {office.recordings.size > 0 && <span class="tag">{t("recordedData")}</span>}
-        {pages > 1 && (
+        {isPaged && (
           <p class="wall-page">
-            {Number(page) + 1} / {pages}
+            {FLOOR === null && <b>{title}</b>} {Number(page) + 1} / {pages.length}
           </p>
         )}
         <WallClock />
       </div>
       <ul class="wall-tiles" style={{ "--columns": columns, "--rows": Math.ceil(tiles / columns) }}>
         {shown.map((room) => (
-          <WallTile key={room.room} room={room} office={office} />
+          <WallTile key={room.room} room={room} office={office} longestName={longestName} />
         ))}
-        {pages <= 1 && (
+        {!isPaged && (
           <li
             class="wall-people"
             style={{ gridColumnEnd: `span ${columns - (shown.length % columns)}` }}
@@ -113,17 +116,37 @@ export function WallView({ office, connection }: ScreenProps) {
   );
 }
 
+/** Gives each floor its own pages, and spreads its rooms evenly over them. */
+function pagesOf(floors: readonly Floor[], capacity: number): readonly Floor[] {
+  return floors.flatMap((floor) => {
+    const length = Math.ceil(floor.rooms.length / capacity);
+    const size = Math.ceil(floor.rooms.length / length);
+    return Array.from({ length }, (_, at) => ({
+      ...floor,
+      rooms: floor.rooms.slice(at * size, (at + 1) * size),
+    }));
+  });
+}
+
 /** The office with only these rooms. */
 function limitedTo(office: LiveOffice, shown: readonly Received<RoomDocument>[]): LiveOffice {
   return { ...office, rooms: new Map(shown.map((room) => [room.room, room])) };
 }
 
-function WallTile({ room, office }: { room: Received<RoomDocument>; office: LiveOffice }) {
+interface TileProps {
+  readonly room: Received<RoomDocument>;
+  readonly office: LiveOffice;
+  /** The number of letters in the longest name on this wall. */
+  readonly longestName: number;
+}
+
+function WallTile({ room, office, longestName }: TileProps) {
   const { format } = useLocale();
   const t = useTexts("common");
   const calendar = office.bookings.get(room.room);
   const thermostat = office.thermostats.get(room.room);
   const name = roomName(room.room);
+  const nameLength = Math.max(name.length, Math.min(longestName, EVEN_NAME_LENGTH_MAX));
   const presence = presenceText(room, t);
   const problems = useProblems().inRoom(room.room);
   const [main] = shownReadings(room, problems);
@@ -131,8 +154,7 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
   const look = lookOf(problems);
   const isStale = look === "silent";
   const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
-  const isJustBooked = room.state === "booked" && room.state_reason === null;
-  const until = !isStale && isJustBooked && calendar && bookedUntil(calendar);
+  const until = !isStale && room.state === "booked" && calendar && bookedUntil(calendar);
   const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");
   const separator = state !== "" && air !== "" ? " · " : "";
   const trouble = look && !isStale ? " trouble" : "";
@@ -140,7 +162,7 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
   return (
     <li ref={element} class={`wall-tile ${isStale ? "stale" : stateClass(room)}${trouble}`}>
       <h2>
-        <a href={roomHref(room.room)} style={fitted(name, NAME_LENGTH)}>
+        <a href={roomHref(room.room)} style={fitted(nameLength, NAME_LENGTH)}>
           {name}
         </a>
       </h2>
@@ -155,13 +177,14 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
         {isStale ? (
           <SilentFor room={room} />
         ) : (
-          <span style={fitted(state + separator + air, STATE_LENGTH)}>
+          <span style={fitted((state + separator + air).length, STATE_LENGTH)}>
             {state}
             <b class={look}>{separator + air}</b>
           </span>
         )}
       </p>
-      {calendar && !until && <BookingLine calendar={calendar} />}
+      {calendar && !until && <BookingLine room={room} calendar={calendar} />}
+      {until && <NoShowNote room={room} />}
       {main?.kind === "temperature" && (
         <Sparkline
           room={room.room}
@@ -175,8 +198,8 @@ function WallTile({ room, office }: { room: Received<RoomDocument>; office: Live
 }
 
 /** Makes long texts smaller, so that they are complete. */
-function fitted(text: string, length: number): { fontSize: string } {
-  return { fontSize: `${Math.max(SIZE_MIN, Math.min(1, length / text.length))}em` };
+function fitted(letters: number, fitting: number): { fontSize: string } {
+  return { fontSize: `${Math.max(SIZE_MIN, Math.min(1, fitting / letters))}em` };
 }
 
 function WallClock() {

@@ -33,6 +33,8 @@ interface Props {
   readonly comfort?: number | undefined;
   /** The target before a recent change, in °C; null: none. The change can then be undone here. */
   readonly undo?: number | null | undefined;
+  /** The `action` of the room's thermostat, such as "heating". */
+  readonly action?: string | undefined;
 }
 
 /** How long a card offers to undo a change. Afterwards the room's own view does. */
@@ -53,7 +55,7 @@ export function useRecentUndo(target: AnyTargetDocument | undefined): number | n
 }
 
 /** A room's target temperature, how far the room is from it, and buttons to change it. */
-export function Target({ room, target, temperature, scheduled, comfort, undo }: Props) {
+export function Target({ room, target, temperature, scheduled, comfort, undo, action }: Props) {
   const { format, settings } = useLocale();
   const t = useTexts("common");
   const user = useUser();
@@ -144,7 +146,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo }: 
             {others !== "" && <span class="note poor">{others}</span>}
             {others === "" && undoButton}
             {others === "" && undo === undefined && temperature !== undefined && (
-              <Difference temperature={temperature} target={shown} />
+              <Difference temperature={temperature} target={shown} action={action} />
             )}
           </span>
         </>
@@ -207,16 +209,24 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
   );
 }
 
-function Difference({ temperature, target }: { temperature: number; target: number }) {
+interface DifferenceProps extends Pick<Props, "action"> {
+  readonly temperature: number;
+  readonly target: number;
+}
+
+function Difference({ temperature, target, action }: DifferenceProps) {
   const { format } = useLocale();
   const t = useTexts("common");
-  if (Math.abs(temperature - target) <= ON_TARGET_C_MAX)
-    return <span class="difference on-target">✓ {t("onTarget")}</span>;
   // Compares the rounded values that the page shows: 22.0 is 0.5 below 22.5.
-  const [now, wanted] = [temperature, target].map((one) =>
+  const [now = 0, wanted = 0] = [temperature, target].map((one) =>
     Math.round(format.toUserUnit("temperature", one) * 10),
   );
-  const text = `${format.number(Math.abs((now ?? 0) - (wanted ?? 0)) / 10, 1)}°`;
+  const isApproaching = now !== wanted && action === (now < wanted ? "heating" : "cooling");
+  if (!isApproaching && Math.abs(temperature - target) <= ON_TARGET_C_MAX) {
+    return <span class="difference on-target">✓ {t("onTarget")}</span>;
+  }
+
+  const text = `${format.number(Math.abs(now - wanted) / 10, 1)}°`;
   return temperature > target ? (
     <span class="difference above">▲ {t("aboveTarget", { difference: text })}</span>
   ) : (

@@ -61,7 +61,11 @@ export function Thermostat({ office, room, thermostat }: Props) {
       t("comfortToday", { value: format.temperature(target) }),
       { preset: "comfort" },
     ],
-    [!isEco && mode !== "off", t("saveToday"), { preset: "eco" }],
+    [
+      !isEco && mode !== "off",
+      t("saveToday", { value: format.temperature(eco) }),
+      { preset: "eco" },
+    ],
   ];
   const [main, ...rare] = all.flatMap(([applies, text, update]) =>
     applies ? { text, update } : [],
@@ -96,7 +100,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
           degrees,
         })}
       </p>
-      {next && <p class="muted">{nextChangeText(next, locale)}</p>}
+      {next && <p class="muted">{nextChangeText(next, { actuators, room }, locale)}</p>}
       {actuators
         .filter((one) => one.desired === null || one.mode !== "automatic")
         .map((one) => (
