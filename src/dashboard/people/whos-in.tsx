@@ -48,17 +48,23 @@ export function peopleIn(office: LiveOffice): readonly string[] {
   return sortedPeople(office).flatMap((person) => (person.in ? [person.person] : []));
 }
 
-/** Says for whom no Pi can tell, and why if all have one reason. "" if there is nobody. */
-export function unknownPeopleText(office: LiveOffice, t: TFunction<"common">): string {
+/** Names the people whose status is unknown. Returns "" if there are none. */
+export function unknownPeopleNames(office: LiveOffice, t: TFunction<"common">): string {
   const unknown = sortedPeople(office).filter((person) => person.in === null);
   if (unknown.length === 0) return "";
 
   const names = unknown.map(({ person }) => person).join(", ");
   const who =
     unknown.length > UNKNOWN_NAMES_MAX ? t("peopleHere", { count: unknown.length }) : names;
+  return t("unknownFor", { who });
+}
+
+/** Like `unknownPeopleNames`, followed by the reason if it is the same for all of them. */
+export function unknownPeopleText(office: LiveOffice, t: TFunction<"common">): string {
+  const unknown = sortedPeople(office).filter((person) => person.in === null);
   const [reason, ...others] = new Set(unknown.map((person) => person.reason));
   const why = reason !== undefined && others.length === 0 ? `: ${t(`reasons.${reason}`)}` : "";
-  return t("unknownFor", { who }) + why;
+  return unknownPeopleNames(office, t) + why;
 }
 
 /** A line with the people who are in. */

@@ -11,7 +11,7 @@ import { isAllSimulated } from "../demo/demo-data.ts";
 import { type Floor, floorsOf } from "../floors/floors.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { peopleIn, unknownPeopleText } from "../people/whos-in.tsx";
+import { peopleIn, unknownPeopleNames, unknownPeopleText } from "../people/whos-in.tsx";
 import { titlesOf, useProblems } from "../problems/reader-problems.ts";
 import { lookOf, withoutLook } from "../problems/room-look.ts";
 import { BookingLine, NoShowNote } from "../rooms/bookings.tsx";
@@ -103,7 +103,9 @@ export function WallView({ office, connection }: ScreenProps) {
             {names.length === 0 && (
               <p class="wall-hint">{unknown || t("registerAt", { host: pageHost })}</p>
             )}
-            {names.length > 0 && unknown !== "" && <p class="wall-unknown">{unknown}</p>}
+            {names.length > 0 && unknown !== "" && (
+              <p class="wall-unknown">{unknownPeopleNames(office, t)}</p>
+            )}
           </li>
         )}
       </ul>
