@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import "./problems.css";
 import { useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
@@ -194,7 +195,9 @@ function Effects({ effects }: { effects: ProblemList }) {
       {groups.map((group) => (
         <li key={group.key}>
           {group.causes.length === 1 ? (
-            <Entry problem={group.first} effects={[]} />
+            <Entry problem={group.first} effects={[]}>
+              <SeverityIcon severity={group.first.severity} />
+            </Entry>
           ) : (
             <details>
               <summary>{groupTitle(group, locale)}</summary>
@@ -207,11 +210,12 @@ function Effects({ effects }: { effects: ProblemList }) {
   );
 }
 
-function Entry({ problem, effects }: Cause) {
+function Entry({ problem, effects, children: icon }: Cause & { children?: ComponentChildren }) {
   const locale = useLocale();
   return (
     <div>
       <div class="alert-entry">
+        {icon}
         <a href={hrefOf(problem)}>{titleOf(problem, locale)}</a>
         <span> {placeOf(problem)} </span>
         <p class="advice">
