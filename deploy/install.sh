@@ -44,7 +44,8 @@ DATA=${WATERCOOLER_DATA:-/var/lib/watercooler}
 # A build from a clone has its own user and folder. "apt purge" removes both.
 BUILDER=watercooler-build
 CACHE=/var/cache/watercooler
-SOURCES="LICENSE bin deploy firmware-bridge package.json package-lock.json scripts src systemd tsconfig.json"
+# from-clone.sh exits with this code when a download has failed.
+DOWNLOAD_FAILED=69
 KEPT=${WATERCOOLER_UPDATE_DATA:-/var/lib/watercooler-update}/packages
 
 # The installation goes on when its terminal is gone.
@@ -162,10 +163,11 @@ git_here() {
   [ -e "$clone/.git" ] && setpriv --reuid "$(stat -c %u "$clone")" env HOME=/ git -C "$clone" "$@" 2>/dev/null
 }
 
-# The same sources give the same bytes.
+# Prints the whole clone as an archive, without its history and without anything that was installed
+# or built in it. The same sources always give the same bytes.
 sources() {
-  # shellcheck disable=SC2086 # one word for each path
-  tar -c -C "$clone" --exclude=node_modules --sort=name --mtime=@0 --owner=0 --group=0 $SOURCES
+  tar -c -C "$clone" --exclude=./.git --exclude=./dist --exclude=node_modules \
+    --sort=name --mtime=@0 --owner=0 --group=0 .
 }
 
 # As for a release: with the time of the last commit, which the files of an archive have too.
@@ -210,6 +212,15 @@ interrupted() {
   stop "The installation was interrupted. Run the same command again to continue."
 }
 
+# Explains why the build has failed, given its exit code.
+stop_after_build() {
+  rm -rf "$CACHE/home/work"
+  details="The details are above, and in $CACHE/build.log."
+  [ "$1" != "$DOWNLOAD_FAILED" ] ||
+    stop "The package could not be built, because a download failed. $details $(check_network)"
+  stop "The package could not be built. $details"
+}
+
 # Builds $package. Only the downloads outlast an interruption, and they have checksums.
 build_package() {
   rm -rf "$CACHE"/*.deb "$CACHE/home/work"
@@ -230,11 +241,7 @@ build_package() {
   fi
   say "The build continues even if your SSH connection drops. If that happens, log in again and" \
     "run the same command to see the result."
-  if ! run_build; then
-    rm -rf "$CACHE/home/work"
-    stop "The package could not be built. The details are above, and in $CACHE/build.log." \
-      "$(check_network)"
-  fi
+  run_build || stop_after_build $?
   as_builder cat "work/watercooler_${version}_$arch.deb" >"$CACHE/new.deb"
   sync "$CACHE/new.deb"
   mv "$CACHE/new.deb" "$package"

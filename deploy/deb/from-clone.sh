@@ -1,6 +1,7 @@
 #!/bin/sh
 # sh from-clone.sh ARCH VERSION: builds the package on a Pi, for install.sh. It runs without root,
 # in a copy of the sources that is deleted afterwards. Every step must fit a Pi with 512 MB.
+# It exits with 69 if a download has failed, so that the installer can give the right advice.
 set -eu
 
 # /tmp is in memory since Debian 13.
@@ -9,7 +10,7 @@ export TMPDIR="$PWD/tmp" PATH="$PWD/node/bin:$PATH"
 export NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
 # Node.js and esbuild collect their garbage early.
 export NODE_OPTIONS="--max-old-space-size=256 --max-semi-space-size=2" GOMEMLIMIT=120MiB
-mkdir "$TMPDIR"
+mkdir -p "$TMPDIR"
 
 echo "Setting up Node.js..."
 sh deploy/deb/node.sh "$1" node
@@ -17,7 +18,12 @@ sh deploy/deb/node.sh "$1" node
 echo "Downloading the npm packages..."
 export npm_config_update_notifier=false npm_config_logs_max=0
 node deploy/deb/trim-packages.mjs "$(npm config get registry)"
-npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error --maxsockets=4
+npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error --maxsockets=4 ||
+  case $? in
+    # npm ran out of memory (SIGABRT or SIGKILL) or out of space (-ENOSPC).
+    134 | 137 | 228) exit 1 ;;
+    *) exit 69 ;;
+  esac
 
 echo "Building the program and the dashboard..."
 node scripts/build.mjs --low-memory

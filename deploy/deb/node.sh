@@ -1,6 +1,7 @@
 #!/bin/sh
 # sh node.sh ARCH FOLDER: unpacks the official Node.js for amd64 or arm64 into a folder, if the
 # download has the checksum in node.sha256. The download is kept for the next time.
+# It exits with 69 if the download fails.
 set -eu
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/watercooler-node
@@ -19,9 +20,9 @@ if ! is_pinned "$cache/$file"; then
   # A download that stands still for a minute starts again.
   curl --fail --location --silent --show-error --retry 3 --retry-all-errors --speed-time 60 \
     --output "$cache/$file" "$url" || {
-    echo "Node.js could not be downloaded. Check the network connection and the clock, which says" \
-      "$(date). You can also download the file on another computer, and pass it to install.sh with --node." >&2
-    exit 1
+    echo "Node.js could not be downloaded. If this computer can't reach nodejs.org, download the" \
+      "file on another computer, and pass it to install.sh with --node." >&2
+    exit 69
   }
   is_pinned "$cache/$file" || {
     echo "The download from $url was rejected, because it doesn't match the checksum in" \
