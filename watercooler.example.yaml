@@ -8,7 +8,7 @@ mesh:
   listen: "0.0.0.0:7946"
   # If the Pis don't discover each other, list the others here, such as ["192.168.1.20:7946"].
   peers: []
-  discovery: auto # auto, libp2p, dns-sd or off
+  discovery: auto # auto or off
 api:
   listen: "[::]:8080"
   # To use HTTPS, uncomment these lines. See docs/security.md for details.

@@ -59,10 +59,11 @@ const mesh = mapping({
       "discover each other with mDNS.",
   ),
   discovery: withDefault(
-    oneOf(["auto", "libp2p", "dns-sd", "off"]),
+    oneOf(["auto", "off"]),
     "auto",
-    "How this Pi discovers other Pis on the local network. `auto` is the same as `dns-sd`, " +
-      "which is standard mDNS service discovery. `libp2p` tries the mDNS format of libp2p first.",
+    "Whether this Pi uses mDNS. With `auto`, it discovers other Pis and Wi-Fi devices, and " +
+      "answers to the office's host name. With `off`, it only connects to the Pis in " +
+      "`mesh.peers` and to those that it already knows.",
   ),
   interfaces: interfaces(
     "The network interfaces on which to look for other Pis. Defaults to all active " +

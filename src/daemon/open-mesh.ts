@@ -92,7 +92,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   });
   const transport = wire?.connections(connections) ?? connections;
   const discovery = new DiscoverySources({
-    mode: config.mesh.discovery,
+    mdns: config.mesh.discovery,
     peers: [...new Set([...config.mesh.peers, ...data.membership.contacts])],
     interfaces: config.mesh.interfaces,
     announcement: {

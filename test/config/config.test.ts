@@ -34,7 +34,7 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
   ["mesh:\n  listen: 7946", /^w\.yaml:2: mesh\.listen: 7946 .*host:port/],
   ["mesh:\n  listen: ''", /^w\.yaml:2: mesh\.listen: "" .*host:port/],
   ["api:\n  listen: 0.0.0.0:99999", /^w\.yaml:2: api\.listen: .*or "" to turn it off$/],
-  ["mesh:\n  discovery: dnssd", /^w\.yaml:2: mesh\.discovery: .*did you mean dns-sd\?$/],
+  ["mesh:\n  discovery: autto", /^w\.yaml:2: mesh\.discovery: .*did you mean auto\?$/],
   ["mesh:\n  peers: [pi]", /^w\.yaml:2: mesh\.peers\.0: "pi" .*host:port/],
   [
     "node: { name: a }\nrules: []\nhistory:\n  keep: all\n  hours: 5y",

@@ -68,7 +68,7 @@ printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
   };
   const bad = {
     ...here,
-    watercooler_config: { mesh: { discovery: "dnssd" } },
+    watercooler_config: { mesh: { discovery: "autto" } },
     watercooler_file_path: join(folder, "etc/bad.yaml"),
   };
   // JSON is YAML. Ansible recognizes it by the extension.
@@ -77,7 +77,7 @@ printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
   writeFileSync(inventory, JSON.stringify({ watercooler: { hosts } }));
   const { status, stdout } = play(inventory, "--tags", "configuration");
   assert.equal(status, 2, stdout);
-  assert.match(stdout, /bad-pi\.local\]: FAILED!.*did you mean dns-sd/);
+  assert.match(stdout, /bad-pi\.local\]: FAILED!.*did you mean auto/);
   assert.equal(existsSync(bad.watercooler_file_path), false);
 
   assert.match(stdout, /lab-pi\.local +: ok=\d+ +changed=[1-9]\d* +unreachable=0 +failed=0/);

@@ -177,7 +177,7 @@ export class MemoryPi {
         },
       },
       discovery: {
-        state: () => [],
+        state: () => undefined,
         answerFor: () => {},
         officeHosts: () => [],
         nameConflicts: () => [],

@@ -25,7 +25,8 @@ export const ANY_MESH = "";
  */
 export interface ServiceAnnouncement {
   readonly id: NodeId;
-  readonly port: number;
+  /** The mesh port, or undefined if the node only searches and doesn't advertise itself. */
+  readonly port: number | undefined;
   /** Where the mesh port listens: an address, "0.0.0.0" (all IPv4) or "::" (all IPv4 and IPv6). */
   readonly host: string;
   /** The first 16 hex digits of the mesh's root key. Nodes with another tag aren't dialled. */
@@ -94,14 +95,12 @@ export interface ServerQuery {
   shouldAsk(others: readonly NodeId[]): boolean;
 }
 
-/** The state of one mDNS implementation, for diagnostics. */
+/** The state of mDNS, for diagnostics. */
 export interface DiscoveryState {
-  readonly source: Hint["source"];
-  /** "blind" means that this source can't find nodes or be found. `detail` explains why. */
-  readonly state: "working" | "blind";
-  readonly detail: string;
+  /** Why this node can't find other nodes or be found, or undefined if it can. */
+  readonly problem: string | undefined;
   /** The other meshes that have announced themselves recently. */
-  readonly others?: readonly OtherMesh[];
+  readonly others: readonly OtherMesh[];
 }
 
 /** A source of hints, such as the configured peers, DNS-SD or libp2p's mDNS. */

@@ -1,4 +1,4 @@
-// The default way in which nodes find each other on a LAN. Each node advertises itself with
+// One of two ways in which nodes find each other on a LAN. Each node advertises itself with
 // DNS-Based Service Discovery (DNS-SD), just as a network printer does, and listens for the others.
 // This file manages the sockets. `mdns-querier.ts` asks the questions, `mdns-responder.ts` answers
 // them, and `shared-host.ts` answers for the office's host name.
@@ -143,9 +143,7 @@ export class DnsSd implements Discovery {
   }
 
   state(): DiscoveryState {
-    const problem = this.problem();
-    const state = problem === undefined ? "working" : "blind";
-    return { source: "dns-sd", state, detail: problem ?? "", others: this.otherMeshes() };
+    return { problem: this.problem(), others: this.otherMeshes() };
   }
 
   officeHosts(): readonly string[] {
@@ -223,6 +221,9 @@ export class DnsSd implements Discovery {
 
   /** Explains why this node can't find other nodes or be found. Returns undefined if it can. */
   private problem(): string | undefined {
+    const isStarting = this.createMdns === undefined;
+    if (isStarting) return undefined;
+
     const sockets = [...this.sockets.values()];
     const names = sockets.map(({ segment }) => `${segment.name} ${segment.family}`).join(", ");
     if (sockets.length === 0) return this.socketError || "no usable network interface is up";

@@ -1,23 +1,35 @@
-// An optional discovery source that wraps the mDNS module of js-libp2p. It is selected with
-// `mesh.discovery: libp2p`. The default source is in `dns-sd.ts`.
+// Finds nodes with the mDNS module of js-libp2p. It runs beside DNS-SD (`dns-sd.ts`), and a node
+// dials whichever hint arrives first. The packets are specified in "Multicast DNS (mDNS)",
+// https://github.com/libp2p/specs/blob/master/discovery/mdns.md.
 
 import type { Socket } from "node:dgram";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import type { MulticastDNS, QueryPacket } from "multicast-dns";
+import { Counters } from "#base/counters";
 import { type Address, addressOf, keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
+import { addressRange } from "#base/ip";
 import { machineAddresses } from "#base/network/listen";
-import { textOrEmpty } from "#base/optional-file";
 import { setNewest } from "#base/set-newest";
+import { TokenBucket } from "#base/token-bucket";
 import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 import { NODES_MAX } from "./discovery-cache.ts";
-import type { Discovery, DiscoveryState, Hint, ServiceAnnouncement } from "./discovery-port.ts";
+import { ANY_MESH, type Discovery, type Hint } from "./discovery-port.ts";
+import type { DnsSdOptions } from "./dns-sd.ts";
 import { isLinkLocalAddress, isWithin, listensAt, subnetsOf } from "./interfaces.ts";
 import { checkPackets } from "./packet-check.ts";
 
 /**
- * The query interval. Every node answers every query, so a short interval would flood the network
- * of a large office.
+ * Every node answers every query, so regular queries would flood a large office. We only want the
+ * query that the library sends when it starts. It has no option for that, so we pass the longest
+ * interval that a timer supports, which is almost 25 days.
  */
-const INTERVAL_MS = 10_000;
+const QUERY_INTERVAL_MS = 2 ** 31 - 1;
+/**
+ * The rate limit for a node's answers. Without it, 200 Pis that start together after a power cut
+ * would send 20,000 answers. Answers are multicast, so each one serves all nodes that are running.
+ */
+export const ANSWERS_BURST = 3;
+const ANSWERS_PER_SECOND = 1 / 60;
 /** Node.js reports each new UDP socket on this channel. */
 const NEW_SOCKETS = "udp.socket";
 
@@ -32,25 +44,70 @@ interface FoundKey {
   readonly raw: Uint8Array;
 }
 
+/** The public members of the library's service that its declared type leaves out. */
+interface RunnableService {
+  readonly mdns?: MulticastDNS;
+  start(): Promise<void>;
+  stop(): Promise<void>;
+}
+
 /**
- * Finds nodes with the mDNS discovery of js-libp2p. The library is only loaded on demand, because
- * it is ten times the size of our DNS-SD, and doesn't work without a default route or on IPv6-only
- * networks. A libp2p peer ID and our node ID encode the same Ed25519 key, so each can be computed
- * from the other.
+ * Finds nodes with the mDNS discovery of js-libp2p. The library needs a private IPv4 network with a
+ * default route, and silently finds nothing on other networks. A libp2p peer ID and our node ID
+ * encode the same Ed25519 key, so each can be computed from the other.
  */
 export class Libp2pMdns implements Discovery {
   private readonly lastAddresses = new Map<NodeId, string>();
-  hasFoundPeer = false;
-  private stopLibrary: (() => Promise<void>) | undefined;
+  private readonly answers = new TokenBucket(ANSWERS_PER_SECOND, ANSWERS_BURST);
+  /** Each mesh has its own service name, so we never find the nodes of other meshes. */
+  private readonly serviceTag: string;
+  /** The multiaddrs with which to answer the query that the library is about to handle. */
+  private nextAnswer: readonly string[] = [];
+  private service: RunnableService | undefined;
   private stopped = false;
 
-  constructor(
-    private readonly announcement: ServiceAnnouncement,
-    private readonly rejected: (detail: string) => void,
-  ) {}
+  constructor(private readonly options: DnsSdOptions) {
+    this.serviceTag = `_watercooler-${options.announcement.meshTag}._udp.local`;
+  }
 
-  /** Rejects if the library is not installed, or if its packets can't be checked. */
+  /** Sends one query, and starts answering. Rejects if the library's packets can't be checked. */
   async start(listener: (hint: Hint) => void): Promise<void> {
+    if (!canUseLibrary(this.options)) return;
+
+    const service = await this.createService();
+    if (this.stopped) return;
+
+    this.service = service;
+    service.addEventListener("peer", ({ detail }) => this.onPeer(detail, listener));
+    const { result: starting, sockets } = withNewSockets(() => service.start());
+    service.mdns?.prependListener("query", (query: QueryPacket) => {
+      this.nextAnswer = this.chooseAnswer(query);
+    });
+
+    const counters = new Counters(this.options.log, this.options.clock);
+    const warn = (detail: string) =>
+      counters.warn("libp2p's mDNS received a malformed packet", detail);
+    for (const socket of sockets) checkPackets(socket, warn);
+
+    await starting;
+    if (sockets.length === 0) {
+      await this.stop();
+      throw new Error("the packets of libp2p's mDNS can't be checked");
+    }
+  }
+
+  refresh(): void {
+    // Repeating the query is left to DNS-SD. Clearing this map turns every node in the next
+    // responses into a hint again.
+    this.lastAddresses.clear();
+  }
+
+  async stop(): Promise<void> {
+    this.stopped = true;
+    await this.service?.stop();
+  }
+
+  private async createService() {
     const [{ mdns }, { peerIdFromPublicKey }, { publicKeyFromRaw }, { defaultLogger }, ma] =
       await Promise.all([
         import("@libp2p/mdns"),
@@ -59,59 +116,35 @@ export class Libp2pMdns implements Discovery {
         import("@libp2p/logger"),
         import("@multiformats/multiaddr"),
       ]);
-    const { id, port, host, meshTag } = this.announcement;
-    const key = keyOfNodeId(id);
+
+    const key = keyOfNodeId(this.options.announcement.id);
     if (key === undefined) throw new Error("the Pi's id is not an Ed25519 key");
     const peerId = peerIdFromPublicKey(publicKeyFromRaw(key));
-    const getAddresses = () =>
-      ownAddresses()
-        .filter(({ address }) => listensAt(host, address))
-        .map(({ address, family }) =>
-          ma.multiaddr(`/${family}/${address}/tcp/${port}/tls/ws/p2p/${peerId}`),
-        );
-    // Each mesh has its own service name, so we never find the nodes of other meshes.
-    const serviceTag = `_watercooler-${meshTag}._udp.local`;
-    const createService = mdns({ interval: INTERVAL_MS, serviceTag });
+
+    const create = mdns({ interval: QUERY_INTERVAL_MS, serviceTag: this.serviceTag });
     // This is the only method of the address manager that the library calls (as of 12.0.34).
-    const addressManager = { getAddresses } as unknown as Parameters<
-      typeof createService
-    >[0]["addressManager"];
-    const service = createService({ addressManager, logger: defaultLogger() });
-    service.addEventListener("peer", ({ detail }) => this.onPeer(detail, listener));
-    const runnable = service as typeof service & {
-      start(): Promise<void>;
-      stop(): Promise<void>;
-    };
-    if (this.stopped) return;
-    const { result: starting, sockets } = withNewSockets(() => runnable.start());
-    for (const socket of sockets) checkPackets(socket, this.rejected);
-    await starting;
-    if (sockets.length === 0) {
-      await runnable.stop();
-      throw new Error("the packets of libp2p's mDNS can't be checked");
-    }
+    const addressManager = {
+      getAddresses: () => this.nextAnswer.map((text) => ma.multiaddr(`${text}/p2p/${peerId}`)),
+    } as Parameters<typeof create>[0]["addressManager"];
 
-    this.stopLibrary = () => runnable.stop();
-    if (this.stopped) await this.stop();
+    const service = create({ addressManager, logger: defaultLogger() });
+    return service as typeof service & RunnableService;
   }
 
-  refresh(): void {
-    // The library queries on its own schedule. Clearing this map turns every node in the next
-    // responses into a hint again.
-    this.lastAddresses.clear();
-  }
+  /**
+   * Returns the multiaddrs with which to answer a query. An empty list keeps the library silent.
+   * The library also asks for our addresses when someone looks for a printer, so the rate limit
+   * only counts the queries for our own service.
+   */
+  private chooseAnswer({ questions = [] }: QueryPacket): readonly string[] {
+    const { announcement, clock } = this.options;
+    const { host, port } = announcement;
+    if (port === undefined || questions[0]?.name !== this.serviceTag) return [];
+    if (!this.answers.take(1, clock.monotonicMs())) return [];
 
-  state(): DiscoveryState {
-    const reason = this.stopLibrary === undefined ? "it is not running" : blockedReason();
-    const state = reason === undefined ? "working" : "blind";
-    return { source: "libp2p", state, detail: reason ?? "" };
-  }
-
-  async stop(): Promise<void> {
-    this.stopped = true;
-    const { stopLibrary } = this;
-    this.stopLibrary = undefined;
-    await stopLibrary?.();
+    return ownAddresses()
+      .filter(({ address }) => listensAt(host, address))
+      .map(({ address, family }) => `/${family}/${address}/tcp/${port}/tls/ws`);
   }
 
   private onPeer({ id: peerId, multiaddrs }: FoundPeer, listener: (hint: Hint) => void): void {
@@ -119,10 +152,9 @@ export class Libp2pMdns implements Discovery {
     const addresses = usableAddresses(multiaddrs.map(String));
     // The library reports a peer on every response, but we only emit a hint if something changed.
     const key = [...addresses].sort().join();
-    if (id === undefined || id === this.announcement.id || addresses.length === 0) return;
-    if (this.stopLibrary === undefined || this.lastAddresses.get(id) === key) return;
+    if (id === undefined || id === this.options.announcement.id || addresses.length === 0) return;
+    if (this.stopped || this.lastAddresses.get(id) === key) return;
     setNewest(this.lastAddresses, id, key, NODES_MAX);
-    this.hasFoundPeer = true;
     listener({ id, addresses, source: "libp2p" });
   }
 }
@@ -162,17 +194,14 @@ function usableAddresses(multiaddrs: readonly string[]): readonly Address[] {
   return [...found].slice(0, ADDRESSES_MAX);
 }
 
-/** Explains why libp2p's mDNS can't work on this machine. Returns undefined if it can. */
-function blockedReason(): string | undefined {
-  if (!ownAddresses().some(({ family }) => family === "ip4")) {
-    return "libp2p's mDNS needs an IPv4 address";
-  }
-  const routes = textOrEmpty("/proc/net/route");
-  const hasDefault = routes.split("\n").some((line) => {
-    const [, destination, , , , , , mask] = line.split("\t");
-    return destination === "00000000" && mask === "00000000";
-  });
-  return hasDefault || routes === "" ? undefined : "libp2p's mDNS needs a default route";
+/**
+ * The library always sends on the default route, so it must not run on a node that is restricted to
+ * loopback or to certain interfaces. It also needs to know which mesh to look for.
+ */
+function canUseLibrary({ announcement, interfaces = [] }: DnsSdOptions): boolean {
+  const { host, meshTag } = announcement;
+  const isOnLoopback = host === "localhost" || addressRange(host) === "loopback";
+  return !isOnLoopback && interfaces.length === 0 && meshTag !== ANY_MESH;
 }
 
 function ownAddresses(): readonly { address: string; family: "ip4" | "ip6" }[] {

@@ -43,6 +43,11 @@ const ECHO_MS = 500;
  * silencing us forever. The range is wide so that the nodes don't all query at the same time.
  */
 const SUPPRESSED_MS_MAX = [8 * QUERY_MS_LAST, 16 * QUERY_MS_LAST] as const;
+/**
+ * With more nodes than this, that limit grows in proportion to their number. The forced queries of
+ * a large office are then no more frequent, in total, than those of a small one.
+ */
+const SMALL_OFFICE_NODES = 10;
 /** The TC (truncated) bit of the DNS header (RFC 1035, section 4.1.1). */
 const FLAG_TRUNCATED = 1 << 9;
 
@@ -67,8 +72,8 @@ export class Querier {
   private pauseMs: Millis = QUERY_MS_FIRST;
   private dueMs: Millis = 0;
   private replacing: ReplacingQuery | undefined;
-  /** From this time on, this node sends its own query even if other nodes are querying. */
-  private forcedMs: Millis | undefined;
+  /** Since when this node has left querying to others, and its limit for that in a small office. */
+  private suppression: { readonly sinceMs: Millis; readonly limitMs: Millis } | undefined;
   private queriedMs: Millis = Number.NEGATIVE_INFINITY;
 
   /** `own` is this node's instance name, which is always treated as known. */
@@ -82,7 +87,7 @@ export class Querier {
   start(): void {
     const [soonMs, lateMs] = FIRST_DELAY_MS;
     this.pauseMs = QUERY_MS_FIRST;
-    this.forcedMs ??= this.drawForcedMs();
+    if (this.suppression === undefined) this.resetSuppression();
     this.queryAfter(soonMs + this.parts.random.next() * (lateMs - soonMs));
   }
 
@@ -95,7 +100,7 @@ export class Querier {
     const nowMs = this.parts.clock.monotonicMs();
     if (nowMs - this.queriedMs < ECHO_MS) return;
     if (questions.some(({ name, type }) => type === "PTR" && lower(name) === SERVICE_TYPE)) {
-      if (nowMs >= (this.forcedMs ?? nowMs) || !this.isCovered(answers)) return;
+      if (this.mustQuery(nowMs) || !this.isCovered(answers)) return;
       this.replacing = { source, receivedMs: nowMs, dueMs: this.dueMs, pauseMs: this.pauseMs };
       this.scheduleNext();
       return;
@@ -119,10 +124,20 @@ export class Querier {
     this.cancel();
   }
 
-  private drawForcedMs(): Millis {
+  private resetSuppression(): void {
     const [soonMs, lateMs] = SUPPRESSED_MS_MAX;
     const { clock, random } = this.parts;
-    return clock.monotonicMs() + soonMs + random.next() * (lateMs - soonMs);
+    const limitMs = soonMs + random.next() * (lateMs - soonMs);
+    this.suppression = { sinceMs: clock.monotonicMs(), limitMs };
+  }
+
+  /** Whether this node has to send its own query, even though other nodes are querying. */
+  private mustQuery(nowMs: Millis): boolean {
+    if (this.suppression === undefined) return true;
+
+    const { sinceMs, limitMs } = this.suppression;
+    const scale = Math.max(1, this.known().length / SMALL_OFFICE_NODES);
+    return nowMs - sinceMs >= limitMs * scale;
   }
 
   private isCovered(answers: readonly Answer[]): boolean {
@@ -149,7 +164,7 @@ export class Querier {
     const granted = budget.acquire(clock.monotonicMs(), packets);
     this.replacing = undefined;
     this.queriedMs = clock.monotonicMs();
-    this.forcedMs = this.drawForcedMs();
+    this.resetSuppression();
     this.scheduleNext();
     this.sendQuery(known.slice(0, granted * KNOWN_PER_PACKET), granted);
   }

@@ -87,7 +87,7 @@ export function recordsOf(
   office?: OfficeHost,
 ): readonly Answer[] {
   const { id, meshTag, port, host, version } = announcement;
-  if (!listensAt(host, segment.address)) return [];
+  if (port === undefined || !listensAt(host, segment.address)) return [];
   const instance = instanceOf(id);
   const target = `${fingerprintOf(id)}.local`;
   const common = { ttl: TTL_S, flush: true };

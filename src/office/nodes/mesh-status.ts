@@ -131,10 +131,8 @@ export class MeshStatus implements Service {
   }
 
   private discoveryFaults(): readonly Fault[] {
-    const onLan = this.context.discovery.state();
-    // One working source is enough.
-    if (onLan.length === 0 || onLan.some(({ state }) => state === "working")) return [];
-    return [fault("discovery-failing", { detail: onLan.map(({ detail }) => detail).join("; ") })];
+    const detail = this.context.discovery.state()?.problem;
+    return detail === undefined ? [] : [fault("discovery-failing", { detail })];
   }
 
   private identityFaults(): readonly Fault[] {

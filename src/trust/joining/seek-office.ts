@@ -2,7 +2,7 @@
 // verifies the credential that comes back. `enter-office.ts` decides how long to keep trying.
 
 import { toHex } from "#base/bytes/bytes";
-import { type Address, addressOf, type NodeId, parseAddress } from "#base/id";
+import { type Address, addressOf, type NodeId, parseAddress, splitListen } from "#base/id";
 import type { Log } from "#base/log";
 import { NOT_TLS, OTHER_PROGRAM, PUBLIC_ADDRESS } from "#base/network/connection-failure";
 import { SeededRandom } from "#base/random";
@@ -99,16 +99,16 @@ export class OfficeSeeker {
     private readonly intent: JoinIntent | undefined,
     private readonly ports: { readonly clock: Clock; readonly log: Log },
   ) {
-    const { discovery, peers, interfaces } = entering.config.mesh;
+    const { discovery, peers, interfaces, listen } = entering.config.mesh;
+    const { host } = splitListen(listen);
     const meshTag = intent === undefined ? ANY_MESH : toHex(intent.code.officeTag);
     const { id } = entering.identity;
     this.sources = new DiscoverySources({
-      // libp2p's discovery needs to know the office, which may be unknown here.
-      mode: discovery === "off" ? "off" : "dns-sd",
+      mdns: discovery,
       peers,
       interfaces,
       // This Pi isn't listening yet, so it only searches, and doesn't advertise itself.
-      announcement: { id, host: "127.0.0.1", port: 1, meshTag, version: WIRE_VERSION },
+      announcement: { id, host, port: undefined, meshTag, version: WIRE_VERSION },
       clock: ports.clock,
       log: ports.log,
       random: new SeededRandom(ports.clock.wallMs()),

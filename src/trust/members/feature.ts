@@ -41,7 +41,7 @@ export const membersFeature: Feature<{ context: FeatureContext; keptPackage: Kep
 
 /** Reports another office nearby. Two Pis that start at the same moment may each create one. */
 function otherOffice({ discovery }: FeatureContext): readonly Fault[] {
-  const [other] = discovery.state().flatMap((source) => source.others ?? []);
+  const [other] = discovery.state()?.others ?? [];
   return other ? [fault("other-office", { address: other.address ?? "?" })] : [];
 }
 

@@ -4,13 +4,13 @@ import { nodeIdOfKey } from "#base/id";
 import type { Log } from "#base/log";
 import { SeededRandom } from "#base/random";
 import type { Clock } from "#base/time/time";
-import { type DiscoveryMode, DiscoverySources } from "#mesh/discovery/sources";
+import { DiscoverySources } from "#mesh/discovery/sources";
 
 /**
  * Runs the discovery of one or more nodes, in a process for a network namespace. Prints events as
  * lines of JSON, and reads the commands "state", "refresh" and "stop".
  */
-const [mode = "auto", port = "7946", meshTag = "00112233aabbccdd", count = "1", names = ""] =
+const [port = "7946", meshTag = "00112233aabbccdd", count = "1", names = ""] =
   process.argv.slice(2);
 
 const clock: Clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
@@ -33,7 +33,7 @@ const nodes = Array.from({ length: Number(count) }, () => {
   const { publicKey } = generateKeyPairSync("ed25519");
   const id = nodeIdOfKey(publicKey.export({ format: "der", type: "spki" }).subarray(-32));
   const discovery = new DiscoverySources({
-    mode: mode as DiscoveryMode,
+    mdns: "auto",
     peers: [],
     interfaces: names === "" ? [] : names.split(","),
     announcement: { id, port: Number(port), host: "::", meshTag, version: 1 },

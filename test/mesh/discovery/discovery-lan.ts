@@ -45,7 +45,7 @@ export async function until<T>(
 type Line =
   | { type: "started"; id: string }
   | ({ type: "hint"; self: string } & Hint)
-  | { type: "state"; state: DiscoveryState[] }
+  | { type: "state"; state: DiscoveryState }
   | { type: "log"; level: string; message: string };
 
 /** Discovery in its own process. */
@@ -83,7 +83,7 @@ export class HostProcess {
     );
   }
 
-  async state(): Promise<DiscoveryState[]> {
+  async state(): Promise<DiscoveryState> {
     const before = this.of("state").length;
     this.say("state");
     return (await until(() => this.of("state")[before] ?? this.whyDead(), "a state")).state;
@@ -151,6 +151,35 @@ export class Lan {
 
   address(action: "add" | "del", at: number, address: string): void {
     ip("-n", this.space(at), "addr", action, address, "dev", "eth0");
+  }
+
+  /** Adds a default route, which libp2p's mDNS needs. The router itself doesn't exist. */
+  addDefaultRoute(at: number): void {
+    ip("-n", this.space(at), "route", "add", "default", "via", "10.77.0.254");
+  }
+
+  /**
+   * Drops or counts the packets that one mDNS source of a host sends. The first name in each of
+   * libp2p's packets is `_watercooler-TAG`. It follows the UDP header, the DNS header and a length
+   * byte, which take 168 bits.
+   */
+  filterMdns(at: number, source: "libp2p" | "dns-sd", action: "drop" | "counter"): void {
+    const prefix = Buffer.from("_watercooler-");
+    const comparison = source === "libp2p" ? "==" : "!=";
+    const match = `@th,168,${prefix.length * 8} ${comparison} 0x${prefix.toString("hex")}`;
+
+    this.runNft(at, "add table inet mdns");
+    this.runNft(at, "add chain inet mdns out { type filter hook output priority 0; }");
+    this.runNft(at, `add rule inet mdns out udp dport 5353 ${match} ${action}`);
+  }
+
+  /** Returns the number of packets that `filterMdns` has counted on a host. */
+  countedPackets(at: number): number {
+    return Number(/counter packets (\d+)/.exec(this.runNft(at, "list table inet mdns"))?.[1]);
+  }
+
+  private runNft(at: number, command: string): string {
+    return String(execFileSync("ip", ["netns", "exec", this.space(at), "nft", command]));
   }
 
   run(at: number, ...words: string[]): HostProcess {

@@ -4,10 +4,11 @@ import test from "node:test";
 import type { NodeId } from "#base/id";
 import { MINUTE_MS } from "#base/time/time";
 import type { Hint } from "#mesh/discovery/discovery-port";
+import { ANSWERS_BURST } from "#mesh/discovery/libp2p-mdns";
 import { fingerprintOf } from "#mesh/discovery/records";
 import { type HostProcess, ip, Lan, LIMIT_MS, until, whyNot } from "./discovery-lan.ts";
 
-const skip = whyNot();
+const skip = whyNot("nft");
 const TAG = "00112233aabbccdd";
 const OTHER_TAG = "ffffffffffffffff";
 
@@ -65,8 +66,8 @@ test(
         };
         send();
       });`;
-      const hosts = [0, 1].map((at) => lan.run(at, "auto", `${7000 + at}`, TAG));
-      const stranger = lan.run(2, "auto", "7002", OTHER_TAG);
+      const hosts = [0, 1].map((at) => lan.run(at, `${7000 + at}`, TAG));
+      const stranger = lan.run(2, "7002", OTHER_TAG);
       await Promise.all([...hosts, stranger].map((host) => host.started()));
       const shower = spawnSync("ip", [
         "netns",
@@ -77,7 +78,7 @@ test(
         garbage,
       ]);
       assert.equal(shower.status, 0, String(shower.stderr));
-      const third = lan.run(2, "auto", "7003", TAG);
+      const third = lan.run(2, "7003", TAG);
       const [first, second] = hosts as [HostProcess, HostProcess];
       await allFind([
         [first, "10.77.0.1:7000"],
@@ -88,7 +89,7 @@ test(
       for (const host of [first, second, third]) {
         const isStrange = host.of("hint").some(({ id }) => id === strange);
         assert.equal(isStrange, false, "a node of another mesh was found");
-        assert.equal((await host.state()).at(-1)?.state, "working");
+        assert.equal((await host.state()).problem, undefined);
       }
       assert.match(JSON.stringify(first.of("log")), /mDNS received a malformed packet/);
     }),
@@ -97,7 +98,7 @@ test(
 test("a goodbye removes a node's address, a crash does not", { skip }, () =>
   onLan(3, "without", async (lan) => {
     for (const at of [0, 1, 2]) lan.address("add", at, `10.77.0.${at + 1}/24`);
-    const [first, polite, killed] = [0, 1, 2].map((at) => lan.run(at, "auto", "7946", TAG)) as [
+    const [first, polite, killed] = [0, 1, 2].map((at) => lan.run(at, "7946", TAG)) as [
       HostProcess,
       HostProcess,
       HostProcess,
@@ -127,7 +128,7 @@ test("a goodbye removes a node's address, a crash does not", { skip }, () =>
 
 test("over IPv6 only, link-local addresses have the zone of their interface", { skip }, () =>
   onLan(3, "with", async (lan) => {
-    const hosts = [0, 1, 2].map((at) => lan.run(at, "auto", "7946", TAG));
+    const hosts = [0, 1, 2].map((at) => lan.run(at, "7946", TAG));
     await allFind(
       hosts.map((host, at) => [host, `[fe80::77:63ff:fe64:${at + 1}%eth0]:7946`] as const),
     );
@@ -137,8 +138,8 @@ test("over IPv6 only, link-local addresses have the zone of their interface", { 
 test("discovery continues after an interface was removed and added again", { skip }, () =>
   onLan(3, "with", async (lan) => {
     for (const at of [0, 1, 2]) lan.address("add", at, `10.77.0.${at + 1}/24`);
-    const replugged = lan.run(0, "auto", "7946", TAG);
-    const steady = lan.run(1, "auto", "7946", TAG);
+    const replugged = lan.run(0, "7946", TAG);
+    const steady = lan.run(1, "7946", TAG);
     await allFind([
       [replugged, "10.77.0.1:7946"],
       [steady, "10.77.0.2:7946"],
@@ -147,7 +148,7 @@ test("discovery continues after an interface was removed and added again", { ski
     lan.plugIn(0);
     lan.address("add", 0, "10.77.0.1/24");
     // The sockets of the removed interface could not find a new node.
-    const late = lan.run(2, "auto", "7946", TAG);
+    const late = lan.run(2, "7946", TAG);
     const lateAddress = "[fe80::77:63ff:fe64:3%eth0]:7946";
     await replugged.hint(hintOf(await late.started(), "10.77.0.3:7946"), "IPv4 on the new NIC");
     await replugged.hint(hintOf(await late.started(), lateAddress), "IPv6 on the new NIC");
@@ -161,10 +162,10 @@ test("discovery continues after an interface was removed and added again", { ski
 test("discovery notices late and changed addresses", { skip }, () =>
   onLan(2, "without", async (lan) => {
     lan.address("add", 0, "10.77.0.1/24");
-    const steady = lan.run(0, "auto", "7946", TAG);
-    const mover = lan.run(1, "auto", "7946", TAG);
+    const steady = lan.run(0, "7946", TAG);
+    const mover = lan.run(1, "7946", TAG);
     const id = await mover.started();
-    assert.equal((await mover.state()).at(-1)?.state, "blind");
+    assert.notEqual((await mover.state()).problem, undefined);
     lan.address("add", 1, "10.77.0.2/24");
     await allFind([
       [steady, "10.77.0.1:7946"],
@@ -180,7 +181,7 @@ test("two nodes on one machine without a network find each other", { skip }, () 
   onLan(1, "without", async (lan) => {
     ip("-n", lan.space(0), "link", "del", "eth0");
     ip("-n", lan.space(0), "link", "set", "lo", "up");
-    const [first, second] = ["7001", "7002"].map((port) => lan.run(0, "auto", port, TAG)) as [
+    const [first, second] = ["7001", "7002"].map((port) => lan.run(0, port, TAG)) as [
       HostProcess,
       HostProcess,
     ];
@@ -198,7 +199,7 @@ test("on two LANs, each link-local address has the zone of its interface", { ski
     const peer = ["peer", "name", "eth1", "netns", bridge];
     ip("link", "add", "eth1", "netns", far, "type", "veth", ...peer);
     for (const space of [bridge, far]) ip("-n", space, "link", "set", "eth1", "up");
-    const [first, second] = [0, 1].map((at) => lan.run(at, "auto", "7946", TAG)) as [
+    const [first, second] = [0, 1].map((at) => lan.run(at, "7946", TAG)) as [
       HostProcess,
       HostProcess,
     ];
@@ -212,44 +213,26 @@ test("on two LANs, each link-local address has the zone of its interface", { ski
   }),
 );
 
-const additions = (host: HostProcess) =>
-  host.of("log").filter(({ message }) => message.startsWith("starting DNS-SD in addition")).length;
-
-test("with a default route, libp2p's mDNS finds nodes with their ids", { skip }, () =>
-  onLan(2, "with", async (lan) => {
+test("libp2p's mDNS asks once and limits its answers when many nodes start", { skip }, () =>
+  onLan(2, "without", async (lan) => {
+    const nodes = 20;
     for (const at of [0, 1]) {
       lan.address("add", at, `10.77.0.${at + 1}/24`);
-      ip("-n", lan.space(at), "route", "add", "default", "via", "10.77.0.254");
+      lan.addDefaultRoute(at);
     }
-    const hosts = [0, 1].map((at) => lan.run(at, "libp2p", "7946", TAG));
-    const [first, second] = hosts as [HostProcess, HostProcess];
-    await first.hint(hintOf(await second.started(), "10.77.0.2:7946", "libp2p"), "the second");
-    await second.hint(hintOf(await first.started(), "10.77.0.1:7946", "libp2p"), "the first");
-    const sources = (await first.state()).map(({ source, state }) => `${source} ${state}`);
-    assert.deepEqual(sources, ["libp2p working"]);
-  }),
-);
+    lan.filterMdns(0, "libp2p", "counter");
 
-const libp2pAlone = () =>
-  onLan(2, "without", async (lan) => {
-    for (const at of [0, 1]) lan.address("add", at, `10.77.0.${at + 1}/24`);
-    ip("-n", lan.space(0), "route", "add", "default", "via", "10.77.0.254");
-    const first = lan.run(0, "libp2p", "7946", TAG);
-    const plain = lan.run(1, "dns-sd", "7946", TAG);
-    await first.hint(hintOf(await plain.started(), "10.77.0.2:7946"), "the start of DNS-SD");
-    assert.equal(additions(first), 1, "it is logged once");
-  });
+    const witness = lan.run(1, "7946", TAG);
+    await witness.started();
+    const crowd = lan.run(0, "7946", TAG, `${nodes}`);
+    await until(() => crowd.of("started").length === nodes, "all nodes to start");
+    for (const { id } of crowd.of("started")) {
+      await witness.hint(hintOf(id, "10.77.0.1:7946", "libp2p"), "a hint from libp2p");
+    }
+    await crowd.stop();
 
-test("without a default route, libp2p's mDNS reports it and DNS-SD is started", { skip }, () =>
-  onLan(2, "without", async (lan) => {
-    for (const at of [0, 1]) lan.address("add", at, `10.77.0.${at + 1}/24`);
-    const hosts = [0, 1].map((at) => lan.run(at, "libp2p", "7946", TAG));
-    await allFind(hosts.map((host, at) => [host, `10.77.0.${at + 1}:7946`] as const));
-    const [libp2p, dnsSd] = (await hosts[0]?.state()) ?? [];
-    assert.equal(libp2p?.state, "blind");
-    assert.match(libp2p?.detail ?? "", /default route/);
-    assert.equal(dnsSd?.state, "working");
-    for (const host of hosts) assert.equal(additions(host), 1, "it is logged once");
+    const packets = lan.countedPackets(0);
+    assert.ok(packets > nodes && packets <= nodes * (1 + ANSWERS_BURST), `${packets} packets`);
   }),
 );
 
@@ -264,7 +247,7 @@ test("avahi-browse finds a node, also on a host with an avahi daemon", { skip: s
       exec avahi-daemon --no-drop-root --no-chroot --no-rlimits`;
     const words = ["netns", "exec", lan.space(1), "sh", "-c", script];
     const avahi = spawn("ip", words, { stdio: "ignore" });
-    const hosts = [0, 1].map((at) => lan.run(at, "auto", `${7000 + at}`, TAG));
+    const hosts = [0, 1].map((at) => lan.run(at, `${7000 + at}`, TAG));
     const ids = await Promise.all(hosts.map((host) => host.started()));
     const browse = () => {
       const inside = ["-t", `${avahi.pid}`, "-m", "-n", "avahi-browse", "-rtp"];
@@ -295,8 +278,8 @@ test("avahi-browse finds a node, also on a host with an avahi daemon", { skip: s
 );
 
 /**
- * 30 nodes with IPv4 and IPv6. The limit is twice the measured number. libp2p's mDNS sends 5,600
- * packets a minute on one family alone, and the packet budget allows 7,800.
+ * 30 nodes with IPv4 and IPv6. The limit is twice the measured number. The packet budget would
+ * allow 7,800 packets a minute.
  */
 const STORM_NODES = 30;
 const STORM_MS = 15_000;
@@ -306,7 +289,7 @@ const thirtyNodes = () =>
   onLan(2, "with", async (lan) => {
     lan.address("add", 0, "10.77.0.1/24");
     lan.address("add", 1, "10.77.0.2/24");
-    const crowd = lan.run(0, "auto", "7946", TAG, `${STORM_NODES}`);
+    const crowd = lan.run(0, "7946", TAG, `${STORM_NODES}`);
     const sent = () => {
       const path = "/sys/class/net/eth0/statistics/tx_packets";
       const words = ["netns", "exec", lan.space(0), "cat", path];
@@ -324,16 +307,11 @@ const thirtyNodes = () =>
     console.log(`# ${STORM_NODES} nodes that start, IPv4 and IPv6: ${perMinute} packets a minute`);
     assert.ok(packets > STORM_NODES, `they did talk: ${packets}`);
     assert.ok(perMinute < STORM_PACKETS_A_MINUTE_MAX, `${perMinute} packets a minute`);
-    const newcomer = lan.run(1, "auto", "7946", TAG);
+    const newcomer = lan.run(1, "7946", TAG);
     await until(() => newcomer.of("hint").length >= STORM_NODES, "a newcomer to hear of all");
   });
 
-test("slow cases, which run at the same time", { skip, concurrency: 2 }, (t) =>
-  Promise.all([
-    t.test("30 nodes that start at once send few packets", thirtyNodes),
-    t.test("if libp2p's mDNS finds no node, DNS-SD is started in time", libp2pAlone),
-  ]).then(() => undefined),
-);
+test("30 nodes that start at once send few packets", { skip }, thirtyNodes);
 
 test("the tests leave no network namespace behind", { skip }, () => {
   const names = spawnSync("ip", ["netns", "list"], { encoding: "utf8" }).stdout;

@@ -176,11 +176,11 @@ test("configured peers are hinted unresolved, with growing pauses", async () => 
   assert.equal(timers.count, 0);
 });
 
-test("mode off: only the configured peers", async () => {
+test("with mDNS off, only the configured peers are used", async () => {
   const clock = new ManualClock();
   const hints: Hint[] = [];
   const discovery = new DiscoverySources({
-    mode: "off",
+    mdns: "off",
     peers: ["10.0.0.1:7946"],
     announcement: { id: idOf(1), port: 7946, host: "::", meshTag: "aa", version: 1 },
     clock,
@@ -190,7 +190,7 @@ test("mode off: only the configured peers", async () => {
   });
   await discovery.start((hint) => hints.push(hint));
   assert.deepEqual(hints, [{ id: undefined, addresses: ["10.0.0.1:7946"], source: "configured" }]);
-  assert.deepEqual(discovery.state(), []);
+  assert.equal(discovery.state(), undefined);
   await discovery.stop();
 });
 

@@ -5,7 +5,7 @@ import test from "node:test";
 import { type Answer, encode } from "dns-packet";
 import { keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
 import { recordsOf } from "#mesh/discovery/records";
-import { assertWithin } from "../../support/until.ts";
+import { assertWithin, WAIT_MS_MAX } from "../../support/until.ts";
 import { type Daemon, Daemons } from "./discovery-daemon.ts";
 import { ip, Lan, LIMIT_MS, until, whyNot } from "./discovery-lan.ts";
 
@@ -151,10 +151,8 @@ const ipv6Alone = () =>
 const withoutMdns = () =>
   onLan(2, "without", async (lan, daemons) => {
     for (const at of [0, 1]) {
-      const nft = (...words: string[]) => ip("netns", "exec", lan.space(at), "nft", ...words);
-      nft("add", "table", "inet", "quiet");
-      nft("add chain inet quiet out { type filter hook output priority 0; }");
-      nft("add rule inet quiet out udp dport 5353 drop");
+      lan.filterMdns(at, "libp2p", "drop");
+      lan.filterMdns(at, "dns-sd", "drop");
     }
     const steady = daemons.start(0);
     await steady.id();
@@ -179,8 +177,8 @@ socket.bind(0, address, () => {
 
 const tooManyAnswers = () =>
   onLan(2, "without", async (lan, daemons) => {
-    ip("-n", lan.space(0), "route", "add", "default", "via", "10.77.0.254");
-    const daemon = daemons.start(0, { discovery: "libp2p" });
+    lan.addDefaultRoute(0);
+    const daemon = daemons.start(0);
     const id = await daemon.id();
     const packet = encode({ type: "response", answers: [{ type: "TXT", name: "a", data: "b" }] });
     packet.writeUInt16BE(0xffff, 6);
@@ -192,6 +190,56 @@ const tooManyAnswers = () =>
     }, "the check of the packet");
     assert.equal(daemon.mesh()?.self, id);
   });
+
+for (const blocked of ["dns-sd", "libp2p"] as const) {
+  test(`nodes find each other while the packets of ${blocked} are blocked`, { skip }, () =>
+    onLan(2, "without", async (lan, daemons) => {
+      for (const at of [0, 1]) {
+        lan.addDefaultRoute(at);
+        lan.filterMdns(at, blocked, "drop");
+      }
+
+      await meet(daemons.start(0), daemons.start(1));
+    }),
+  );
+}
+
+test("a node that is restricted to loopback doesn't use libp2p's default route", { skip }, () =>
+  onLan(2, "without", async (lan, daemons) => {
+    const restrictions = [{ listen: "127.0.0.1:7946" }, { interfaces: ["lo"] }];
+    for (const [at, restriction] of restrictions.entries()) {
+      lan.addDefaultRoute(at);
+      lan.filterMdns(at, "libp2p", "counter");
+
+      const daemon = daemons.start(at, restriction);
+      await daemon.id();
+      await daemon.stop();
+      assert.equal(lan.countedPackets(at), 0);
+    }
+  }),
+);
+
+/** Asks for the office's name until someone answers, and prints the address. */
+const RESOLVER = `
+const mdns = require("multicast-dns")();
+mdns.on("response", ({ answers }) => {
+  const answer = answers.find(({ name, type }) => name === "watercooler.local" && type === "A");
+  if (answer) process.stdout.write(answer.data, () => process.exit());
+});
+setInterval(() => mdns.query("watercooler.local", "A"), 1000);`;
+
+test("watercooler.local resolves while both mDNS sources are running", { skip }, () =>
+  onLan(3, "without", async (lan, daemons) => {
+    for (const at of [0, 1, 2]) lan.addDefaultRoute(at);
+    lan.filterMdns(0, "libp2p", "counter");
+    await meet(daemons.start(0), daemons.start(1));
+
+    const words = ["netns", "exec", lan.space(2), process.execPath, "-e", RESOLVER];
+    const { stdout } = spawnSync("ip", words, { encoding: "utf8", timeout: WAIT_MS_MAX });
+    assert.match(stdout, /^10\.77\.0\.[12]$/);
+    assert.ok(lan.countedPackets(0) > 0, "libp2p's mDNS has sent nothing");
+  }),
+);
 
 test("nodes find each other on difficult networks", { skip, concurrency: 2 }, (t) =>
   Promise.all([

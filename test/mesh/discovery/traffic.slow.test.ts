@@ -13,7 +13,7 @@ import {
   type OutgoingPacket,
   PacketBudget,
 } from "#mesh/discovery/mdns-socket";
-import { advertisedNodesIn, instanceOf, recordsOf } from "#mesh/discovery/records";
+import { type AdvertisedNode, advertisedNodesIn, instanceOf, recordsOf } from "#mesh/discovery/records";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 const TAG = "00112233aabbccdd";
@@ -28,6 +28,8 @@ function office(count: number) {
   const receivers: ((packet: IncomingPacket, source: string) => void)[] = [];
   const traffic = { packets: 0, bytes: 0 };
   const caches: DiscoveryCache[] = [];
+  // All nodes read the same from a packet, so it is only parsed once.
+  const advertised = new WeakMap<IncomingPacket, readonly AdvertisedNode[]>();
 
   const start = (at: number) => {
     const address = `10.0.${at >> 8}.${at & 255}`;
@@ -68,7 +70,9 @@ function office(count: number) {
       }
       responder.onResponse(packet);
       const records = [...(packet.answers ?? []), ...(packet.additionals ?? [])];
-      for (const node of advertisedNodesIn(records, TAG, segment).nodes) {
+      const nodes = advertised.get(packet) ?? advertisedNodesIn(records, TAG, segment).nodes;
+      advertised.set(packet, nodes);
+      for (const node of nodes) {
         if (node.id !== id) cache.add("eth0", node, clock.monotonicMs());
       }
     };
@@ -118,4 +122,17 @@ test("traffic grows with the number of nodes, not with its square", () => {
     assert.ok(most <= CALM_PACKETS_A_NODE * count, `${most} packets`);
     assert.ok(most >= count / 2, "nodes still send packets");
   }
+});
+
+test("200 nodes send at most 8 packets a second once they know each other", () => {
+  const nodes = office(200);
+  nodes.minute();
+  nodes.minute();
+
+  // A small office would be sending its forced queries by the end of this time.
+  for (let minute = 2; minute < 10; minute++) {
+    const perSecond = nodes.minute().packets / 60;
+    assert.ok(perSecond <= 8, `${perSecond} packets a second in minute ${minute}`);
+  }
+  assert.equal(nodes.known(), 199);
 });
