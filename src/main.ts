@@ -98,11 +98,13 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;
   const { DemoChannel } = await import("#demo/demo-channel");
   const { runService } = await import("#daemon/service/run-service");
+  const hardware = await openEmulatedBoard(config);
   const channel = DemoChannel.open();
   const demo = channel && (await import("#demo/pi-options")).piOptions(channel, config, clock);
   // SIGHUP means that the terminal was closed, or, for a service without one, to reload.
   const canReload = demo === undefined && !hasTerminal();
   return runService(demo?.config ?? config, run, {
+    ...(hardware && { hardware }),
     ...demo?.ports,
     clock,
     version,
@@ -113,6 +115,15 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
     fail: (reason) => stderr(`watercooler: ${hints.local(oneLine(reason))}\n`),
     onReload: canReload ? onHangUp : undefined,
   });
+}
+
+/** Returns the emulated board that replaces this machine's buses, if the environment names one. */
+async function openEmulatedBoard({ logLevel, logFormat }: Config) {
+  const path = process.env.WATERCOOLER_EMULATED_BOARD;
+  if (!path) return undefined;
+
+  const { followBoardFile } = await import("#firmware-bridge/emulated/board-file");
+  return orThrow(followBoardFile(path, clock, createLog(logLevel, logFormat)));
 }
 
 function onHangUp(listener: () => void): void {

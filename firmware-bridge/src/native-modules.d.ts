@@ -39,7 +39,6 @@ declare module "bme280-sensor" {
     dig_H6: number;
   }
   export default class BME280 {
-    constructor(options: { i2cBusNo: number; i2cAddress: number });
     i2cBus: PackageBus;
     cal: Calibration;
     loadCalibration(done: () => void): void;

@@ -4,6 +4,8 @@ import { createSocket } from "node:dgram";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { Change } from "#base/change";
+import { writeBoardFile } from "#firmware-bridge/emulated/board-file";
+import type { BoardDescription } from "#firmware-bridge/emulated/description";
 import { fetchAsRoot, OLIVIA, Root, type TokenHolder, type TokenRequest } from "./administrator.ts";
 import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 import { type Ended, PACKAGE_HINTS, PROGRAM, run } from "./cli-harness.ts";
@@ -78,6 +80,7 @@ export class NodeProcess {
   /** The devices that root adds as soon as it is ready, and those that were added. */
   private newDevices: DeviceLists | undefined;
   private addedDevices = "[[],[]]";
+  private boardFile: string | undefined;
 
   constructor(readonly plan: NodePlan) {}
 
@@ -134,12 +137,18 @@ export class NodeProcess {
     return config;
   }
 
+  /** Gives the node an emulated board before it starts, or changes that board while it runs. */
+  setBoard(description: BoardDescription): void {
+    this.boardFile = `${this.plan.data}.board.json`;
+    writeBoardFile(this.boardFile, description);
+  }
+
   start(config = this.prepare()): void {
     const { prefix = [] } = this.plan;
     const [command = "", ...args] = [...prefix, process.execPath, PROGRAM, "up"];
     this.watch(
       spawn(command, [...args, "--config", config], {
-        env: { ...process.env, ...PACKAGE_HINTS },
+        env: { ...process.env, ...PACKAGE_HINTS, WATERCOOLER_EMULATED_BOARD: this.boardFile },
         stdio: ["ignore", "ignore", "pipe"],
       }),
     );

@@ -137,7 +137,7 @@ export interface ActuatorDeps extends SensorDeps {
   /** Sends an HTTP request. The default uses this machine's network. */
   readonly request?: typeof request;
   /** Opens a GPIO line. The default uses this machine's GPIO chips. */
-  readonly openLine?: OpenOutputLine;
+  readonly openLine?: OpenOutputLine | undefined;
 }
 
 /** A placeholder in a configured command, for the time after which the device must switch back. */

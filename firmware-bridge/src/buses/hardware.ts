@@ -1,5 +1,5 @@
 // Bundles a machine's buses into one object. Drivers receive this object instead of opening
-// hardware themselves, so that tests and the demo can substitute fakes.
+// hardware themselves, so that tests and the demo can substitute an emulated board.
 
 import type { Timers } from "#base/time/timers";
 import { BluezRadio } from "../bluetooth/bluez.ts";
@@ -7,7 +7,7 @@ import type { Radio } from "../bluetooth/radio.ts";
 import type { LocalNetworks } from "../network/port.ts";
 import { BlockingBudget } from "./blocking-budget.ts";
 import { openLine } from "./gpio/open.ts";
-import type { OpenLine } from "./gpio/port.ts";
+import type { OpenLine, OpenOutputLine } from "./gpio/port.ts";
 import type { Air } from "./i2c/driver.ts";
 import { LinuxI2cBus } from "./i2c/linux.ts";
 import type { I2cBus } from "./i2c/port.ts";
@@ -20,11 +20,22 @@ export interface Hardware {
   /** Returns the bus `/dev/i2c-NUMBER`. The same number always returns the same object. */
   i2c(number: number): I2cBus;
   readonly openLine: OpenLine;
+  /** The default opens this machine's own pins. */
+  readonly openOutputLine?: OpenOutputLine;
+  /** Whether the I2C buses and GPIO pins are emulated. */
+  readonly isEmulated?: true;
   readonly files: SensorFiles;
   readonly air?: Air;
   readonly bluetooth?: Radio;
   /** The default is this machine's own networks. */
   readonly networks?: LocalNetworks;
+}
+
+/** Whether the device with this configuration is connected to an emulated bus or pin. */
+export function isOnEmulatedBoard(config: object, hardware: Hardware | undefined): boolean {
+  if (!hardware?.isEmulated) return false;
+
+  return ["i2cBus", "pin", "pinOutside"].some((setting) => setting in config);
 }
 
 /** Returns this machine's hardware. Buses and native modules are only opened on first use. */

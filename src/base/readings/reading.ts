@@ -10,7 +10,7 @@ export interface Reading {
   readonly value: number;
   /** The room, if it is not the node's own room. */
   readonly room?: string;
-  /** Whether the value comes from the `simulated` platform. */
+  /** Whether the value is simulated rather than measured. */
   readonly simulated: boolean;
   /**
    * Longest normal pause between two readings. After a few of these, a reading is stale. 0: it is

@@ -240,7 +240,8 @@ export class ServedActuators implements Service {
     const pinned =
       publisher.firstMac === undefined ? config : { mac: publisher.firstMac, ...config };
     const addressOf = (mac: string) => context.use(sensorsFeature).addressOf(mac, config);
-    const deps = { clock, log, timers, random: random.fork(), openBroker, addressOf };
+    const openLine = context.hardware?.openOutputLine;
+    const deps = { clock, log, timers, random: random.fork(), openBroker, addressOf, openLine };
     const driver = await createActuator(pinned, deps);
     // There is no way to know what a write-only device did while this Pi was off.
     const isUnknown = driver.read === undefined && former?.origin === self;

@@ -4,6 +4,7 @@ import { diagnosis } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
+import { isOnEmulatedBoard } from "#firmware-bridge/buses/hardware";
 import { ofTables } from "#mesh/tables/cached";
 import { absentNodes, nextAbsenceInMs, offlineNodes } from "../nodes/contact.ts";
 import { isNews, recordOfFault } from "../nodes/fault-record.ts";
@@ -125,6 +126,8 @@ export class Devices implements Service {
 
   /** Whether an actuator switches nothing real, so that it may obey simulated sensors. */
   isSimulated({ id, config }: Device): boolean {
+    if (isOnEmulatedBoard(config, this.context.hardware)) return true;
+
     const fakes = this.context.simulation?.actuators ?? [];
     return config.platform === "simulated_switch" || fakes.includes(id);
   }

@@ -8,7 +8,7 @@ import type { Metric, Service, WriteRefusal } from "#base/service";
 import { counter, gauge, samplesBy } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
-import type { Hardware } from "#firmware-bridge/buses/hardware";
+import { type Hardware, isOnEmulatedBoard } from "#firmware-bridge/buses/hardware";
 import type { SensorConfig } from "#firmware-bridge/catalogue";
 import { type CheckedValue, type PushedValue, PushSensor } from "#firmware-bridge/sensors/push";
 import type { Sensor, SensorStatus } from "#firmware-bridge/sensors/sensor";
@@ -217,9 +217,10 @@ export class Sensors implements Service {
     sensor.onPassage?.((passage) => {
       for (const one of this.listeners) one.passage({ ...passage, room: roomOf(passage) });
     });
+    const label = isOnEmulatedBoard(config, this.hardware) ? { simulated: true } : {};
     sensor.start((reading) => {
       this.reporting.add(sensor);
-      const inRoom = Object.assign({}, reading, { room: roomOf(reading) });
+      const inRoom = Object.assign({}, reading, label, { room: roomOf(reading) });
       for (const one of this.listeners) one.reading(inRoom, sensor);
     });
     return sensor;

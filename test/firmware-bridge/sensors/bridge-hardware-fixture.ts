@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { silentLog } from "#base/log";
 import { SeededRandom } from "#base/random";
 import type { Reading } from "#base/readings/reading";
+import type { HumidityTrim } from "#firmware-bridge/emulated/bme280";
 import { type PolledDriver, PolledSensor } from "#firmware-bridge/sensors/polled-sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { settle } from "../../support/settle.ts";
@@ -48,42 +49,6 @@ export class Fixture {
     sensor.start((reading) => readings.push(reading));
     return { sensor, readings };
   }
-}
-
-/** The BME280's registers with the worked example of Bosch's datasheet (BMP280, 3.12). */
-export function exampleRegisters(): ReadonlyMap<number, readonly number[]> {
-  const words = [
-    27_504, 26_435, -1_000, 36_477, -10_685, 3_024, 2_855, 140, -7, 15_500, -14_600, 6_000,
-  ];
-  const calibration = words.flatMap((word) => [word & 0xff, (word >> 8) & 0xff]);
-  const raw = (value: number) => [value >> 12, (value >> 4) & 0xff, (value << 4) & 0xf0];
-  return new Map([
-    [0xd0, [0x60]],
-    [0x88, calibration],
-    // The datasheet has no example for humidity. These values are typical.
-    ...humidityRegisters({ h1: 75, h2: 367, h3: 0, h4: 313, h5: 50, h6: 30 }),
-    [0xf7, [...raw(415_148), ...raw(519_888), 0x6e, 0x8f]],
-  ]);
-}
-
-export interface HumidityTrim {
-  readonly h1: number;
-  readonly h2: number;
-  readonly h3: number;
-  readonly h4: number;
-  readonly h5: number;
-  readonly h6: number;
-}
-
-/** The registers with the humidity calibration (BME280 datasheet, table 16). */
-export function humidityRegisters(trim: HumidityTrim): [number, number[]][] {
-  const { h1, h2, h3, h4, h5, h6 } = trim;
-  const e5 = (h4 & 0x0f) | ((h5 & 0x0f) << 4);
-  const block = [h2, h2 >> 8, h3, h4 >> 4, e5, h5 >> 4, h6];
-  return [
-    [0xa1, [h1]],
-    [0xe1, block.map((byte) => byte & 0xff)],
-  ];
 }
 
 /** The datasheet's calculation in integers (BME280, 4.2.3), in percent. */

@@ -5,46 +5,43 @@ import { BLOCKING_COUNT_MAX, BlockingBudget } from "#firmware-bridge/buses/block
 import { crc8, wordsOf, wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
 import { i2cError } from "#firmware-bridge/buses/i2c/port";
 import { I2cQueue, OPERATION_MS_MAX } from "#firmware-bridge/buses/i2c/queue";
+import { EmulatedBme280, humidityRegisters } from "#firmware-bridge/emulated/bme280";
+import type { EmulatedChip } from "#firmware-bridge/emulated/i2c-bus";
 import { Ads1115Driver } from "#firmware-bridge/sensors/drivers/ads1115";
 import { Bh1750Driver } from "#firmware-bridge/sensors/drivers/bh1750";
 import { Bme280Driver } from "#firmware-bridge/sensors/drivers/bme280";
 import { Scd4xDriver } from "#firmware-bridge/sensors/drivers/scd4x";
 import { Sht3xDriver } from "#firmware-bridge/sensors/drivers/sht3x";
-import type { MemoryChip } from "../../support/fakes/i2c.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/fakes/i2c.ts";
 import { sentenceOfHealth } from "../../support/problems.ts";
 import { settle } from "../../support/settle.ts";
-import {
-  exampleRegisters,
-  Fixture,
-  humidityOf,
-  humidityRegisters,
-} from "./bridge-hardware-fixture.ts";
+import { Fixture, humidityOf } from "./bridge-hardware-fixture.ts";
 
 const BME280 = { i2cBus: 1, address: 0x76 };
 
-/** bme280-sensor loads i2c-bus. Both are loaded here, because virtual time does not wait. */
-const needsI2cBus = await Promise.all([import("i2c-bus"), import("bme280-sensor")]).then(
-  () => ({}),
-  () => ({ skip: "needs i2c-bus, which takes Linux and a C++ compiler" }),
-);
+// The driver loads this package on first use, and virtual time wouldn't wait for that.
+await import("bme280-sensor");
 
 function busOf(fixture: Fixture, number = 1, budget = new BlockingBudget()) {
   const wire = new MemoryI2cBus(number);
   return { wire, bus: new I2cQueue({ number, wire, timers: fixture.timers, budget }) };
 }
 
+/**
+ * A frozen copy of the emulated BME280's registers, in which a test can change any byte. It holds
+ * the raw values of the worked example in section 3.12 of the BMP280's datasheet.
+ */
 function bme280(): RegisterChip {
   const chip = new RegisterChip();
-  for (const [register, bytes] of exampleRegisters()) chip.load(register, bytes);
-  chip.readOnly.add(0xd0);
+  chip.load(0, new EmulatedBme280(assert.fail, new Fixture().clock).registers);
+  chip.load(0xf7, [0x65, 0x5a, 0xc0, 0x7e, 0xed, 0x00, 0x6e, 0x8f]);
   return chip;
 }
 
 /** A chip with a fixed answer for each command. */
 function commandChip(answers: ReadonlyMap<string, readonly number[]>) {
   const written: string[] = [];
-  const chip: MemoryChip = {
+  const chip: EmulatedChip = {
     write: (bytes) => written.push(Buffer.from(bytes).toString("hex")),
     read: (length) => {
       const answer = answers.get(written.at(-1) ?? "");
@@ -83,7 +80,7 @@ test("law: the checksum detects every change of up to two bits in a word", () =>
   );
 });
 
-test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", needsI2cBus, async () => {
+test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
@@ -96,60 +93,52 @@ test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", needsI2cB
   assert.equal(chip.registers[0xf4] ?? 0, 0b01101101, "measured once, then asleep");
 });
 
-test(
-  "law: bme280: the humidity matches the datasheet for all calibrations",
-  needsI2cBus,
-  async () => {
-    const fixture = new Fixture();
-    const { wire, bus } = busOf(fixture);
-    const chip = bme280();
-    wire.plugIn(0x76, chip);
-    const signed = (bits: number) =>
-      fc.integer({ min: -(2 ** (bits - 1)), max: 2 ** (bits - 1) - 1 });
-    const trim = fc.record({
-      h1: fc.nat(255),
-      h2: fc.integer({ min: 200, max: 500 }),
-      h3: fc.nat(10),
-      h4: signed(12),
-      h5: signed(10),
-      h6: signed(8),
-    });
-    await fc.assert(
-      fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
-        for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
-        chip.load(0xfd, [raw >> 8, raw & 0xff]);
-        const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
-        const values = await fixture.finish(driver.measure());
-        // t_fine of the datasheet's example.
-        const expected = humidityOf(raw, 128_422, words);
-        assert.ok(Math.abs((values[1]?.value ?? Number.NaN) - expected) < 0.05);
-      }),
-      { numRuns: 50 },
-    );
-  },
-);
+test("law: bme280: the humidity matches the datasheet for all calibrations", async () => {
+  const fixture = new Fixture();
+  const { wire, bus } = busOf(fixture);
+  const chip = bme280();
+  wire.plugIn(0x76, chip);
+  const signed = (bits: number) =>
+    fc.integer({ min: -(2 ** (bits - 1)), max: 2 ** (bits - 1) - 1 });
+  const trim = fc.record({
+    h1: fc.nat(255),
+    h2: fc.integer({ min: 200, max: 500 }),
+    h3: fc.nat(10),
+    h4: signed(12),
+    h5: signed(10),
+    h6: signed(8),
+  });
+  await fc.assert(
+    fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
+      for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
+      chip.load(0xfd, [raw >> 8, raw & 0xff]);
+      const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
+      const values = await fixture.finish(driver.measure());
+      // t_fine of the datasheet's example.
+      const expected = humidityOf(raw, 128_422, words);
+      assert.ok(Math.abs((values[1]?.value ?? Number.NaN) - expected) < 0.05);
+    }),
+    { numRuns: 50 },
+  );
+});
 
-test(
-  "bme280: a BMP280 has no humidity; the altitude gives the pressure at sea level",
-  needsI2cBus,
-  async () => {
-    const fixture = new Fixture();
-    const { wire, bus } = busOf(fixture);
-    const chip = bme280();
-    chip.load(0xd0, [0x58]);
-    wire.plugIn(0x77, chip);
-    const config = { i2cBus: 1, address: 0x77, altitude: 100 };
-    const driver = new Bme280Driver(config, { bus, timers: fixture.timers });
-    const values = await fixture.finish(driver.measure());
-    assert.deepEqual(
-      values.map(({ kind }) => kind),
-      ["temperature", "pressure"],
-    );
-    assert.ok(Math.abs((values[1]?.value ?? 0) - 1018.55) < 0.05, `${values[1]?.value}`);
-  },
-);
+test("bme280: a BMP280 has no humidity; the altitude gives the pressure at sea level", async () => {
+  const fixture = new Fixture();
+  const { wire, bus } = busOf(fixture);
+  const chip = bme280();
+  chip.load(0xd0, [0x58]);
+  wire.plugIn(0x77, chip);
+  const config = { i2cBus: 1, address: 0x77, altitude: 100 };
+  const driver = new Bme280Driver(config, { bus, timers: fixture.timers });
+  const values = await fixture.finish(driver.measure());
+  assert.deepEqual(
+    values.map(({ kind }) => kind),
+    ["temperature", "pressure"],
+  );
+  assert.ok(Math.abs((values[1]?.value ?? 0) - 1018.55) < 0.05, `${values[1]?.value}`);
+});
 
-test("bme280: refuses another chip, no calibration and no measurement", needsI2cBus, async () => {
+test("bme280: refuses another chip, no calibration and no measurement", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
@@ -264,7 +253,7 @@ test("bh1750: the datasheet's example, 0x8390 is 28067 lx", async () => {
 function ads1115(volts: () => number) {
   let pointer = 0;
   let config = 0x8583;
-  const chip: MemoryChip = {
+  const chip: EmulatedChip = {
     write: ([register = 0, high, low]) => {
       pointer = register;
       if (high !== undefined && low !== undefined) config = (high << 8) | low;
@@ -324,7 +313,7 @@ test("a bus runs one transaction at a time", async () => {
   assert.equal(wire.transactions, 50);
 });
 
-test("a bus that hangs stops only its own sensors", needsI2cBus, async () => {
+test("a bus that hangs stops only its own sensors", async () => {
   const fixture = new Fixture();
   const budget = new BlockingBudget();
   const bad = busOf(fixture, 1, budget);

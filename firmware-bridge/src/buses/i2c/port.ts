@@ -1,5 +1,5 @@
 // The interface through which drivers use an I2C bus, and the errors that it reports. `linux.ts`
-// implements it, `queue.ts` runs the calls one at a time, and tests use a fake.
+// implements it, `queue.ts` runs the calls one at a time, and `emulated/i2c-bus.ts` emulates it.
 
 import { diagnose } from "#base/problems/diagnoses";
 import { messageOf } from "#base/time/deadline";

@@ -98,7 +98,7 @@ export class Bme280Driver implements PolledDriver {
   }
 
   private async setUp() {
-    const { address, i2cBus } = this.config;
+    const { address } = this.config;
     const { bus } = this.access;
     const [id = 0] = await bus.readRegister(address, CHIP_ID, 1);
     if (id !== ID_BME280 && !IDS_BMP280.includes(id)) throw new Error(otherChip(address, id));
@@ -113,9 +113,7 @@ export class Bme280Driver implements PolledDriver {
     if (main.every((byte) => byte === main[0])) {
       throw new Error(diagnose("bme280-uncalibrated", { address: hexOf(address) }));
     }
-    const { default: Package } = await nativeModule("bme280-sensor", () => import("bme280-sensor"));
-    const sensor = new Package({ i2cBusNo: i2cBus, i2cAddress: address });
-    sensor.i2cBus = packageBus(bus, main, humidity);
+    const sensor = await createPackageSensor(address, packageBus(bus, main, humidity));
     await new Promise<void>((resolve) => sensor.loadCalibration(resolve));
     fixSigns(sensor);
     return { sensor, hasHumidity };
@@ -139,6 +137,27 @@ export class Bme280Driver implements PolledDriver {
 function otherChip(address: number, id: number): string {
   if (id === 0x61) return diagnose("bme280-is-bme680", { address: hexOf(address) });
   return diagnose("bme280-other-chip", { address: hexOf(address), id: hexOf(id) });
+}
+
+/**
+ * Creates the package's sensor object on our bus. We skip its constructor, which loads the native
+ * module `i2c-bus` to open a bus that we would never use. An emulated bus must work without that
+ * module. The constructor also sets the register numbers, so we supply those that are needed.
+ */
+async function createPackageSensor(i2cAddress: number, i2cBus: PackageBus): Promise<BME280> {
+  const { default: Package } = await nativeModule("bme280-sensor", () => import("bme280-sensor"));
+  return Object.assign(Object.create(Package.prototype), {
+    i2cAddress,
+    i2cBus,
+    REGISTER_DIG_T1: CALIBRATION.register,
+    REGISTER_DIG_H1: CALIBRATION_H1,
+    REGISTER_DIG_H2: CALIBRATION_H2.register,
+    REGISTER_DIG_H3: 0xe3,
+    REGISTER_DIG_H4: 0xe4,
+    REGISTER_DIG_H5: 0xe5,
+    REGISTER_DIG_H6: 0xe7,
+    REGISTER_PRESSURE_DATA: DATA.register,
+  });
 }
 
 /** Our bus in the form that the package needs. The calibration was read before. */

@@ -1,0 +1,33 @@
+import * as v from "valibot";
+
+const within = (min: number, max: number) => v.pipe(v.number(), v.minValue(min), v.maxValue(max));
+
+/** The limits are the measuring ranges of the chips. */
+const airSchema = v.strictObject({
+  temperature: v.optional(within(-40, 85), 21),
+  humidity: v.optional(within(0, 100), 45),
+  pressure: v.optional(within(300, 1_100), 1_013),
+  co2: v.optional(within(0, 40_000), 450),
+});
+
+/** The air that the chips measure, in °C, percent relative humidity, hPa and ppm. */
+export type EmulatedAir = v.InferOutput<typeof airSchema>;
+
+export const boardSchema = v.strictObject({
+  chips: v.optional(v.array(v.picklist(["bme280", "scd4x"])), []),
+  air: v.optional(airSchema, {}),
+  pins: v.optional(v.record(v.pipe(v.string(), v.digits()), v.picklist([0, 1])), {}),
+});
+
+/**
+ * The state of an emulated board: the chips on its I2C bus, the air around them, and the levels of
+ * its pins by BCM number.
+ *
+ * @example { chips: ["bme280"], air: { temperature: 21.5 }, pins: { 17: 1 } }
+ */
+export type BoardDescription = v.InferInput<typeof boardSchema>;
+export type BoardState = v.InferOutput<typeof boardSchema>;
+export type ChipName = BoardState["chips"][number];
+
+/** The address of each chip on bus 1. The BME280 has its SDO pin connected to ground. */
+export const CHIP_ADDRESSES = { bme280: 0x76, scd4x: 0x62 } satisfies Record<ChipName, number>;

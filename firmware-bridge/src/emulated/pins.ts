@@ -1,0 +1,38 @@
+import { diagnose } from "#base/problems/diagnoses";
+import type {
+  GpioLine,
+  LineEvents,
+  LineLevel,
+  LineRequest,
+  OutputLine,
+  OutputLineRequest,
+} from "../buses/gpio/port.ts";
+
+/** GPIO pins in memory, by BCM number. As on a Pi, only one driver can have a pin open. */
+export class EmulatedPins {
+  protected readonly levels = new Map<number, LineLevel>();
+  protected readonly listeners = new Map<number, LineEvents>();
+
+  /** Opens an input. A pin that has never been driven follows its pull resistor. */
+  async openInput({ pin, pull }: LineRequest, events: LineEvents): Promise<GpioLine> {
+    if (this.listeners.has(pin)) throw new Error(diagnose("gpio-in-use", { pin }));
+
+    this.listeners.set(pin, events);
+    events.level(this.levels.get(pin) ?? (pull === "up" ? 1 : 0));
+    return { canMissChange: false, close: async () => void this.listeners.delete(pin) };
+  }
+
+  /** Opens an output, which has nothing connected to it. */
+  async openOutput({ pin }: OutputLineRequest): Promise<OutputLine> {
+    const { close } = await this.openInput({ pin }, { level: () => {}, closed: () => {} });
+    return { set: async () => {}, close };
+  }
+
+  /** Sets a pin's level, as the sensor that is wired to it would. */
+  drive(pin: number, level: LineLevel): void {
+    if (this.levels.get(pin) === level) return;
+
+    this.levels.set(pin, level);
+    this.listeners.get(pin)?.level(level);
+  }
+}
