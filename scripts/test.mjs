@@ -1,7 +1,7 @@
 // Runs the test suites from source. A file's name says which suite it belongs to:
 //   x.test.ts        is quick, and "npm test" runs it
 //   x.slow.test.ts   starts processes or a browser, or computes for long; "npm run test:all" adds it
-//   x.long.test.ts   takes many minutes; only "--long" runs it
+//   x.long.test.ts   takes many minutes; test-long.mjs runs it with "--long"
 // "npm test -- office/rooms api" runs the quick and slow tests with one of these words in their path.
 // "--slow" runs only the slow tests.
 // The folders of test/system that SEPARATE names each need their name as an option.
@@ -90,8 +90,7 @@ const flags = [
   "--import=tsx",
   ...(isSeparate ? [] : V8_FLAGS),
   ...(process.env.NODE_V8_COVERAGE ? ["--import=./scripts/testing/own-coverage.mjs"] : []),
-  // Property tests use the same random values in each run. Only the long tests try new ones.
-  ...(suite === "long" ? [] : ["--import=./test/support/fixed-seed.ts"]),
+  "--import=./test/support/fixed-seed.ts",
 ];
 const jobs = isSeparate ? files.map((file) => ({ name: file, files: [file] })) : jobsOf(files);
 const finished = [];

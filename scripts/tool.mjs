@@ -1,38 +1,8 @@
 // "npm run tool -- NAME [options]": runs one of the tools that are seldom needed.
 import { spawn, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { TOOLS } from "./tool-list.mjs";
 
-/** Each tool's description, and the arguments for Node.js. */
-const TOOLS = {
-  "test-long": ["runs the tests that take many minutes each", "scripts/test.mjs", "--long"],
-  "test-wifi": ["tests the Wi-Fi settings on a virtual Pi", "scripts/virtual-pi/test-wifi.mjs"],
-  "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.mjs"],
-  "test-install": ["tests the package on a virtual Pi", "scripts/virtual-pi/test-install.mjs"],
-  "test-updates": ["tests updates of Pis in containers", "scripts/containers/test-updates.mjs"],
-  "test-arm64": ["tests a release on an emulated arm64 Pi", "scripts/virtual-pi/test-arm64.mjs"],
-  "test-home-assistant": ["tests with a real Home Assistant", "scripts/home-assistant/test.mjs"],
-  "test-decoders": ["compares the Bluetooth decoders with others", "scripts/decoders/test.mjs"],
-  "test-calendars": ["compares our bookings with a Python library", "scripts/calendars/test.mjs"],
-  "test-esphome": ["tests with real ESPHome firmware", "scripts/esphome/test.mjs"],
-  "test-zigbee2mqtt": ["tests with a real Zigbee2MQTT", "scripts/zigbee2mqtt/test.mjs"],
-  "test-zigbee-models": [
-    "gives all of Zigbee2MQTT's models to our drivers",
-    "scripts/zigbee2mqtt/test-models.mjs",
-  ],
-  "test-mcp": ["tests with the official client of MCP", "scripts/mcp/test.mjs"],
-  "test-layout": [
-    "looks at every page in each size, theme and language",
-    "test/dashboard/layout/matrix.long.test.ts",
-  ],
-  chaos: ["gives random faults to an office of real nodes", "test/system/chaos/chaos.ts"],
-  "torture-store": ["kills a store and cuts its power", "test/system/chaos/torture-store.ts"],
-  fuzz: ["sends random input to every parser", "test/system/fuzz/fuzz.ts"],
-  "measure-growth": ["checks that memory and files stop growing", "test/system/chaos/growth.ts"],
-  deb: ["builds the Debian packages in dist/packages", "deploy/deb/build.mjs"],
-  "set-up-releases": ["fills in your addresses, and creates your key", "deploy/release/set-up.mjs"],
-  "save-data": ["keeps a data folder of this version for tests", "test/system/released/save.ts"],
-  pictures: ["takes the screenshots in docs/images", "test/dashboard/pictures/take.ts"],
-};
 const USAGE = [
   "Usage: npm run tool -- NAME [options]\n",
   ...Object.entries(TOOLS).map(([name, [about]]) => `  ${name.padEnd(21)}${about}`),
@@ -49,7 +19,9 @@ if (!Object.hasOwn(TOOLS, name)) {
 }
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
-const setup = spawnSync(process.execPath, ["scripts/setup.mjs"], { stdio: "inherit" });
+// With --json, the standard output must only contain the tool's results.
+const stdio = ["inherit", process.stderr, "inherit"];
+const setup = spawnSync(process.execPath, ["scripts/setup.mjs"], { stdio });
 if (setup.status !== 0) process.exit(1);
 
 const args = ["--import=tsx", ...TOOLS[name].slice(1), ...options];

@@ -1,7 +1,7 @@
 // The common parts of the tests on a virtual Pi: tools, cache, temporary folder and the test
 // process.
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -24,7 +24,9 @@ const TOOLS = {
 
 /** Ends the program with a reason. In CI a skipped suite is a failure. */
 function skip(reason) {
-  console.log(`Skipped the tests on a virtual Pi: ${reason}`);
+  const line = `skipped the tests on a virtual Pi: ${reason}`;
+  console.log(line);
+  if (process.env.FAILURES_FILE) appendFileSync(process.env.FAILURES_FILE, `${line}\n`);
   process.exit(process.env.CI === "true" ? 1 : 0);
 }
 

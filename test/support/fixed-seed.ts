@@ -1,4 +1,5 @@
+// scripts/test.mjs loads this before each test file, so that the property tests get the same random
+// values in every run. The long tests set SEED to try new values.
 import fc from "fast-check";
 
-// Loaded before each test file by scripts/test.mjs, except for the long tests.
-fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });

@@ -26,7 +26,7 @@ const { values } = parseArgs({
   options: {
     kills: { type: "string", default: "1000" },
     cuts: { type: "string", default: "50" },
-    seed: { type: "string", default: String(Date.now() % 2 ** 31) },
+    seed: { type: "string", default: process.env.SEED ?? String(Date.now() % 2 ** 31) },
     json: { type: "boolean", default: false },
     help: { type: "boolean", default: false },
   },

@@ -9,7 +9,7 @@ const { values } = parseArgs({
   options: {
     parser: { type: "string" },
     count: { type: "string", default: "1000000" },
-    seed: { type: "string", default: "1" },
+    seed: { type: "string", default: process.env.SEED ?? "1" },
     input: { type: "string" },
   },
 });

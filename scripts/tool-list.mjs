@@ -1,0 +1,34 @@
+/**
+ * The tools of "npm run tool", each with its description and its arguments for Node.js. A new tool
+ * whose name begins with "test-" automatically becomes a step of "test-long".
+ */
+export const TOOLS = {
+  "test-long": ["runs all tests that take too long for CI", "scripts/test-long.mjs"],
+  "test-wifi": ["tests the Wi-Fi settings on a virtual Pi", "scripts/virtual-pi/test-wifi.mjs"],
+  "test-hardware": ["tests the sensors on a virtual Pi", "scripts/virtual-pi/test-hardware.mjs"],
+  "test-install": ["tests the package on a virtual Pi", "scripts/virtual-pi/test-install.mjs"],
+  "test-updates": ["tests updates of Pis in containers", "scripts/containers/test-updates.mjs"],
+  "test-arm64": ["tests a release on an emulated arm64 Pi", "scripts/virtual-pi/test-arm64.mjs"],
+  "test-home-assistant": ["tests with a real Home Assistant", "scripts/home-assistant/test.mjs"],
+  "test-decoders": ["compares the Bluetooth decoders with others", "scripts/decoders/test.mjs"],
+  "test-calendars": ["compares our bookings with a Python library", "scripts/calendars/test.mjs"],
+  "test-esphome": ["tests with real ESPHome firmware", "scripts/esphome/test.mjs"],
+  "test-zigbee2mqtt": ["tests with a real Zigbee2MQTT", "scripts/zigbee2mqtt/test.mjs"],
+  "test-zigbee-models": [
+    "gives all of Zigbee2MQTT's models to our drivers",
+    "scripts/zigbee2mqtt/test-models.mjs",
+  ],
+  "test-mcp": ["tests with the official client of MCP", "scripts/mcp/test.mjs"],
+  "test-layout": [
+    "looks at every page in each size, theme and language",
+    "test/dashboard/layout/matrix.long.test.ts",
+  ],
+  chaos: ["gives random faults to an office of real nodes", "test/system/chaos/chaos.ts"],
+  "torture-store": ["kills a store and cuts its power", "test/system/chaos/torture-store.ts"],
+  fuzz: ["sends random input to every parser", "test/system/fuzz/fuzz.ts"],
+  "measure-growth": ["checks that memory and files stop growing", "test/system/chaos/growth.ts"],
+  deb: ["builds the Debian packages in dist/packages", "deploy/deb/build.mjs"],
+  "set-up-releases": ["fills in your addresses, and creates your key", "deploy/release/set-up.mjs"],
+  "save-data": ["keeps a data folder of this version for tests", "test/system/released/save.ts"],
+  pictures: ["takes the screenshots in docs/images", "test/dashboard/pictures/take.ts"],
+};

@@ -1,0 +1,105 @@
+// The command for the long tests. Most of these tests run it in a small project of their own.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import test, { type TestContext } from "node:test";
+import { folder } from "../support/cli-harness.ts";
+import { inRepository, ROOT } from "../support/repository.ts";
+import { until } from "../support/until.ts";
+
+interface Step {
+  readonly name: string;
+  readonly outcome: string;
+  readonly seed?: number;
+  readonly details?: readonly string[];
+}
+
+/** Creates a project with our scripts. `bodies` has the body of one test for each file name. */
+function createProject(context: TestContext, bodies: Readonly<Record<string, string>>): string {
+  const project = folder(context);
+  mkdirSync(join(project, "test/support"), { recursive: true });
+  for (const path of ["scripts", "node_modules", "package.json", "test/support/fixed-seed.ts"]) {
+    symlinkSync(inRepository(path), join(project, path));
+  }
+
+  writeFileSync(join(project, "test/helper.ts"), 'export { default as fc } from "fast-check";');
+  for (const [name, body] of Object.entries(bodies)) {
+    const source = `
+      import fs from "node:fs";
+      import test from "node:test";
+      import { fc } from "./helper.ts";
+      test("an example", async (context) => { ${body} });`;
+    writeFileSync(join(project, `test/${name}.test.ts`), source);
+  }
+  return project;
+}
+
+function start(context: TestContext, cwd: string, ...args: string[]) {
+  const env = { ...process.env, FORBID_SKIPS: undefined, NODE_TEST_CONTEXT: undefined };
+  const child = spawn(process.execPath, ["scripts/test-long.mjs", "--json", ...args], { cwd, env });
+  context.after(() => child.kill());
+
+  const ended = Promise.all([text(child.stdout), once(child, "exit")]).then(([json, [code]]) => {
+    const steps: readonly Step[] = json === "" ? [] : JSON.parse(json).steps;
+    return { code, steps, outcomes: steps.map(({ outcome }) => outcome) };
+  });
+  return { child, ended };
+}
+
+test("an interrupted run stops its test, and resumes with the steps that haven't passed", async (context) => {
+  const project = createProject(context, {
+    "a.long": 'fs.appendFileSync("runs", "a");',
+    "b.long": `
+      if (fs.existsSync("pid")) return context.skip("needs a teapot");
+      fs.writeFileSync("pid.new", String(process.pid));
+      fs.renameSync("pid.new", "pid");
+      await new Promise(() => setInterval(() => {}, 1000));`,
+  });
+  const read = (name: string) => readFileSync(join(project, name), "utf8");
+
+  const { child, ended } = start(context, project, "long/");
+  await until("the second test has started", () => existsSync(join(project, "pid")));
+  child.kill("SIGINT");
+  const interrupted = await ended;
+  assert.deepEqual([interrupted.code, interrupted.outcomes], [130, ["passed", "pending"]]);
+  assert.throws(() => process.kill(Number(read("pid")), 0), { code: "ESRCH" });
+
+  const resumed = await start(context, project, "long/", "--resume").ended;
+  assert.deepEqual([resumed.code, resumed.outcomes], [0, ["passed", "skipped"]]);
+  assert.match(String(resumed.steps[1]?.details), /needs a teapot/);
+  assert.equal(read("runs"), "a");
+});
+
+test("property tests get a new seed in each run, but a failure is resumed with its seed", async (context) => {
+  const project = createProject(context, {
+    law: "fc.assert(fc.property(fc.nat(), () => false));",
+  });
+  const findFailingSeed = async (...options: string[]) => {
+    const { code, steps, outcomes } = await start(context, project, "properties", ...options).ended;
+    assert.deepEqual([code, outcomes], [1, ["failed"]]);
+    assert.match(String(steps[0]?.details), new RegExp(`seed: ${steps[0]?.seed},`));
+    return steps[0]?.seed;
+  };
+
+  assert.equal(await findFailingSeed("--seed", "7"), 7);
+  assert.equal(await findFailingSeed("--resume"), 7);
+  assert.notEqual(await findFailingSeed(), 7);
+});
+
+test("each test in the list of tools is a step, unless a long test file runs it", async (context) => {
+  const help = String(execFileSync(process.execPath, [inRepository("scripts/tool.mjs")]));
+  const { steps } = await start(context, ROOT, "--list").ended;
+  const names = steps.map(({ name }) => name);
+
+  const others = help.match(/test-\S+/g)?.filter((tool) => !names.includes(`tools/${tool}`));
+  assert.deepEqual(others, ["test-long", "test-layout"]);
+  assert.ok(names.includes("long/dashboard/layout/matrix"));
+});
+
+test("a word that matches no step is refused", async (context) => {
+  const { code } = await start(context, ROOT, "--list", "system/week", "teapot").ended;
+  assert.equal(code, 2);
+});
