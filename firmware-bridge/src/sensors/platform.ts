@@ -17,6 +17,7 @@ import {
 } from "#base/settings/schema-values";
 import type { Hardware } from "../buses/hardware.ts";
 import type { I2cDriverClass, I2cPlace } from "../buses/i2c/driver.ts";
+import { makeExclusive } from "../buses/i2c/exclusive-driver.ts";
 import type { OpenByteStream } from "../buses/serial/serial-port.ts";
 import type { DiscoveryRules } from "../discoverable.ts";
 import type { WirelessDriver } from "../wireless/wireless-sensor.ts";
@@ -237,7 +238,8 @@ const address = v.pipe(
 
 /**
  * Declares a platform for an I2C chip. It adds the `i2c_bus` and `address` settings, and includes
- * the chip in bus scans. `load` imports the driver's class on demand.
+ * the chip in bus scans. `load` imports the driver's class on demand. Devices that share a chip
+ * take turns to measure.
  */
 export function i2cPlatform<const E extends v.ObjectEntries>({
   addresses,
@@ -262,7 +264,8 @@ export function i2cPlatform<const E extends v.ObjectEntries>({
       const Driver = await load();
       const { air } = hardware;
       const access = { bus: hardware.i2c(config.i2cBus), timers, clock };
-      return new Driver(config, air === undefined ? access : { ...access, air });
+      const driver = new Driver(config, air === undefined ? access : { ...access, air });
+      return makeExclusive(driver, access.bus, config.address);
     },
   };
 }

@@ -10,8 +10,10 @@ import type { EmulatedChip } from "#firmware-bridge/emulated/i2c-bus";
 import { Ads1115Driver } from "#firmware-bridge/sensors/drivers/ads1115";
 import { Bh1750Driver } from "#firmware-bridge/sensors/drivers/bh1750";
 import { Bme280Driver } from "#firmware-bridge/sensors/drivers/bme280";
+import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import { Scd4xDriver } from "#firmware-bridge/sensors/drivers/scd4x";
 import { Sht3xDriver } from "#firmware-bridge/sensors/drivers/sht3x";
+import type { PlatformDeps } from "#firmware-bridge/sensors/platform";
 import { MemoryI2cBus, RegisterChip } from "../../support/fakes/i2c.ts";
 import { sentenceOfHealth } from "../../support/problems.ts";
 import { settle } from "../../support/settle.ts";
@@ -284,6 +286,32 @@ test("ads1115: measures positive and negative voltages, times the scale", async 
   volts = -0.25;
   const [below] = await fixture.finish(driver.measure());
   assert.ok(Math.abs((below?.value ?? 0) + 250) < 0.1);
+});
+
+test("ads1115: inputs that are measured together each report their own voltage", async () => {
+  const fixture = new Fixture();
+  const { wire, bus } = busOf(fixture);
+  const inputs = [0.5, 3, 1, 2];
+  const model = ads1115((): number => inputs[model.mux() & 3] ?? 0);
+
+  const { timers, clock } = fixture;
+  const deps = { hardware: { i2c: () => bus }, timers, clock } as unknown as PlatformDeps;
+  const common = { name: "input", updateIntervalMs: 10_000, filters: {}, i2cBus: 1, address: 0x48 };
+  const config = { ...common, gain: 4.096, kind: "voltage", scale: 1, windowMs: 250 } as const;
+  const drivers = await Promise.all(
+    inputs.map((_, channel) => SENSOR_PLATFORMS.ads1115.create({ ...config, channel }, deps)),
+  );
+  const measureAll = () => drivers.map((driver) => driver.measure());
+
+  // A failed measurement must release the chip too.
+  await fixture.finish(Promise.all(measureAll().map((result) => assert.rejects(result))));
+  wire.plugIn(0x48, model.chip);
+
+  const measured = await fixture.finish(Promise.all(measureAll()));
+  assert.deepEqual(
+    measured.flat().map(({ value }) => value),
+    inputs,
+  );
 });
 
 test("ads1115: the sound level does not depend on the bias", async () => {
