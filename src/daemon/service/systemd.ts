@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { cutToBytes } from "#base/bytes/bytes";
 import type { Log } from "#base/log";
 import { type Millis, SECOND_MS } from "#base/time/time";
 
@@ -8,8 +9,11 @@ const NOTIFY_MS_MAX = 10 * SECOND_MS;
 const QUEUE_MAX = 16;
 const MICROSECONDS_PER_MS = 1_000;
 
-/** `systemctl status` shows one line. */
-const STATUS_LENGTH_MAX = 200;
+/**
+ * systemd ignores a message of more than 4,096 bytes, including any `READY=1` in it. Don't shorten
+ * the status any further, because the installer prints the instructions that it contains.
+ */
+const STATUS_BYTES_MAX = 4_000;
 
 export type Environment = Record<string, string | undefined>;
 
@@ -26,7 +30,7 @@ export interface Supervisor {
 
 /** The assignment for the text in `systemctl status`. */
 export function statusOf(text: string): string {
-  return `STATUS=${text.replace(/\p{Cc}+/gu, " ").slice(0, STATUS_LENGTH_MAX)}`;
+  return `STATUS=${cutToBytes(text.replace(/\p{Cc}+/gu, " "), STATUS_BYTES_MAX)}`;
 }
 
 /**

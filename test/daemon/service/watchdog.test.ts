@@ -89,6 +89,18 @@ test("a node that waits for approval counts as ready after a while, and shows wh
   await service.stopping();
 });
 
+test("a status is only shortened if systemd would otherwise ignore the message", async () => {
+  const { sent, parts } = supervised();
+  const service = new ServiceNotifier(parts);
+  const instructions = 'Run "sudo watercooler join --new". '.repeat(30);
+  service.waiting(instructions);
+  assert.equal(sent.pop(), `STATUS=${instructions}`);
+
+  service.ready("é".repeat(5_000));
+  assert.ok(Buffer.byteLength(sent.join("\n")) < 4_096);
+  await service.stopping();
+});
+
 test("a reload sends its start time, and a status has one line", async () => {
   const { sent, parts } = supervised();
   const service = new ServiceNotifier({ ...parts, monotonicUs: () => 1_234_567n });
