@@ -9,9 +9,12 @@ export interface I2cBusInfo {
 
 /**
  * Buses of screens and mainboards, by the names of their adapters. They have no room sensors, and
- * reading can disturb them. The first line has the HDMI ports of the Pi 4 and the Pi 5.
+ * reading can disturb them.
  */
 const NOT_FOR_SENSORS = [
+  // The HDMI port of the Pi 3 and the Zero 2 W.
+  /^bcm2835 \(i2c@7e805000\)$/,
+  // The HDMI ports of the Pi 4 and the Pi 5.
   /^(fef0[49]500|107d5082[08]0)\.i2c$/,
   /hdmi|ddc|drm|dp-?aux|^aux |i915|gmbus|amdgpu|nvidia|nvkm|radeon|smbus|i801|piix4/i,
 ];

@@ -3,9 +3,11 @@
 // name only the hardware, and never a room or a safety limit.
 
 import * as v from "valibot";
+import { cutToBytes } from "#base/bytes/bytes";
 import { type NodeId, shortId } from "#base/id";
 import { canonicalMac } from "#base/mac";
 import { oncePer } from "#base/once-per";
+import { DIAGNOSIS_BYTES_MAX } from "#base/problems/diagnoses";
 import { mappingOf } from "#base/settings/values";
 import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import { type DeviceConfig, discoverableOf, parseDevice } from "#firmware-bridge/catalogue";
@@ -101,7 +103,7 @@ export function ownDiscovered(pi: NodeId, found: DetectedDevice): DiscoveredDevi
   const { settings, names = [], values = [] } = found;
   const where = found.where.slice(-TEXT_LENGTH_MAX);
   return parseDiscovered(pi, idOfDiscovered(pi, where, settings), {
-    what: found.what.slice(0, TEXT_LENGTH_MAX),
+    what: cutToBytes(found.what, DIAGNOSIS_BYTES_MAX),
     where,
     settings: settings && JSON.stringify({ ...settings, pi }),
     isAutomatic: found.use === "by itself" ? 1 : undefined,

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import type { NodeId } from "#base/id";
+import { EXAMPLE_KEY } from "#feature/fields";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import { wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
 import { I2cError, i2cError } from "#firmware-bridge/buses/i2c/port";
 import { scanSensors } from "#firmware-bridge/sensors/scan/scan";
+import { ownDiscovered } from "#office/devices/discovered-devices";
 import { sensorConfig } from "../../support/devices.ts";
 import { MemoryHeader } from "../../support/fakes/gpio.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/fakes/i2c.ts";
@@ -161,6 +164,33 @@ test("says which dtoverlay a chip needs", async () => {
     "dtoverlay=i2c-sensor,bmp380,addr=0x76",
     "dtoverlay=i2c-sensor,bme680,addr=0x77",
   ]);
+});
+
+test("the advice for every address is published in full, with lines that can be pasted", async () => {
+  const { bus, scan } = pi(1);
+  for (let address = 0x08; address <= 0x77; address++) bus(1).plugIn(address, chipWith({}));
+
+  const found = await scan();
+  for (const chip of found)
+    assert.equal(ownDiscovered(EXAMPLE_KEY as NodeId, chip)?.what, chip.what);
+
+  const lines = found.flatMap(({ what }) => what.match(/dtoverlay=.*?(?= to | for |$)/g) ?? []);
+  for (const line of lines) assert.match(line, /^dtoverlay=i2c-sensor,\w+(,addr=0x\w\w)?$/);
+  assert.ok(lines.includes("dtoverlay=i2c-sensor,hdc100x"));
+});
+
+test("scans the header of a Pi 3 or Zero 2 W, but not its screen", async () => {
+  const { files, bus, scan } = pi(1, 2);
+  files.put("/sys/class/i2c-dev/i2c-1", { name: "bcm2835 (i2c@7e804000)" });
+  files.put("/sys/class/i2c-dev/i2c-2", { name: "bcm2835 (i2c@7e805000)" });
+  bus(1).plugIn(0x44, sensirion("f32d"));
+  for (const address of [0x37, 0x3a, 0x50]) bus(2).plugIn(address, chipWith({}));
+
+  const found = await scan();
+  assert.deepEqual(
+    found.map(({ where }) => where),
+    ["i2c-1 0x44"],
+  );
 });
 
 test("offers no other chip as a BH1750", async () => {

@@ -168,11 +168,13 @@ interface ScannedI2cChip {
 /** No chip may answer at these addresses (I2C specification, 3.1.12). Own circuits use 0x04. */
 const RESERVED = [0x07, 0x06, 0x05] as const;
 
+/** Three common humidity sensors share this address, and each needs a different overlay. */
+const HUMIDITY_ADDRESS = 0x40;
+
 /** Sensors without an id that could be read safely, by the address that they always have. */
 const BY_ADDRESS = new Map<number, { readonly chip: string; readonly overlay: string }>([
   [0x18, { chip: "MCP9808", overlay: "jc42" }],
   [0x38, { chip: diagnose("found-aht"), overlay: "aht10" }],
-  [0x40, { chip: "HTU21/SI7021/HDC1080", overlay: "htu21 (or si7020, hdc100x)" }],
   [0x58, { chip: "SGP30", overlay: "sgp30" }],
 ]);
 
@@ -264,6 +266,8 @@ function describe(address: number, platform: PlatformName, found: IdentifiedChip
 }
 
 function unknownChip(address: number): ScannedI2cChip {
+  if (address === HUMIDITY_ADDRESS) return { address, chip: diagnose("found-perhaps-humidity") };
+
   const usual = BY_ADDRESS.get(address);
   if (usual === undefined) return { address, chip: diagnose("found-unknown-chip") };
   const { chip, overlay } = usual;
