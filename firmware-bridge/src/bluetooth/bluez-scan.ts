@@ -53,7 +53,8 @@ export class BluezScan {
   private readonly asked = new Set<string>();
   /** The unique name of BlueZ. Messages of other programs are ignored. */
   private owner: string | undefined;
-  private adapter = "";
+  /** The D-Bus path of the adapter that `check` has chosen. */
+  adapter = "";
   private activate = () => {};
 
   constructor(
@@ -90,6 +91,12 @@ export class BluezScan {
     const root = { signature: "o", body: [OWN_PATH] };
     await this.call(this.adapter, MONITORS, "RegisterMonitor", root);
     await activated;
+  }
+
+  /** Turns the adapter at this D-Bus path on or off. Rejects if its chip doesn't respond. */
+  async setPower(adapter: string, power: "on" | "off"): Promise<void> {
+    const body = [ADAPTER, "Powered", ["b", power === "on"]];
+    await this.call(adapter, PROPERTIES, "Set", { signature: "ssv", body });
   }
 
   /** A failure ends the scan, so that the next one starts in a known state. */

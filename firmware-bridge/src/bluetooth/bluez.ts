@@ -14,6 +14,11 @@ const START_MS_MAX = 15 * SECOND_MS;
 const REPEAT_MS = 30 * SECOND_MS;
 /** Chips stop scanning without a word (bluez/bluez#1126). Five minutes of silence start anew. */
 const SILENT_REPEATS_MAX = 10;
+/**
+ * If the new scan is silent too, the chip may have hung (raspberrypi/linux#2264), so we turn it off
+ * and on. We only do that once until the next packet, because the sensors may simply be gone.
+ */
+const SILENT_SCANS_UNTIL_RESET = 2;
 
 /** The Bluetooth of this machine. It loads D-Bus code only with a listener and an adapter. */
 export class BluezRadio implements Radio {
@@ -25,6 +30,10 @@ export class BluezRadio implements Radio {
   private problem: string | undefined;
   private isStarting = false;
   private silentRepeats = 0;
+  /** The number of silent scans since the last packet. Undefined until a sensor is heard. */
+  private silentScans: number | undefined;
+  /** The D-Bus path of an adapter that has to be turned off and on before the next scan. */
+  private adapterToReset: string | undefined;
   private cancel = () => {};
 
   constructor(
@@ -32,6 +41,10 @@ export class BluezRadio implements Radio {
     private readonly files: SensorFiles,
     private readonly busPath = "/run/dbus/system_bus_socket",
   ) {}
+
+  get isSilentAfterReset(): boolean {
+    return (this.silentScans ?? 0) > SILENT_SCANS_UNTIL_RESET;
+  }
 
   listen(listener: RadioListener): () => void {
     this.listeners.add(listener);
@@ -43,6 +56,7 @@ export class BluezRadio implements Radio {
       this.endScan();
       this.problem = undefined;
       this.windowMs = undefined;
+      this.silentScans = undefined;
     };
   }
 
@@ -60,7 +74,7 @@ export class BluezRadio implements Radio {
 
   /** Says what keeps this machine from scanning, and what to do. It does not scan. */
   async examine(): Promise<string | undefined> {
-    const scan = await this.open("check");
+    const scan = await this.open((opened) => opened.check());
     if (typeof scan === "string") return scan;
     scan.bus.close();
   }
@@ -68,7 +82,7 @@ export class BluezRadio implements Radio {
   private async start(): Promise<void> {
     if (this.isStarting) return;
     this.isStarting = true;
-    const scan = await this.open("start");
+    const scan = await this.openScan();
     this.isStarting = false;
     if (typeof scan === "string") return this.retry(scan);
     if (this.listeners.size === 0) return scan.bus.close();
@@ -82,16 +96,39 @@ export class BluezRadio implements Radio {
     if (this.scan === scan) this.retry();
   }
 
-  /** Returns a scan, or the problem. */
-  private async open(step: "check" | "start"): Promise<BluezScan | string> {
+  /** Resets the adapter if that is due, and starts a scan. Returns the scan, or the problem. */
+  private async openScan(): Promise<BluezScan | string> {
+    const adapter = this.adapterToReset;
+    if (adapter !== undefined) await this.reset(adapter);
+
+    const scan = await this.open((opened) => opened.start());
+    // We turned the adapter off ourselves, so the next attempt has to try to turn it on again.
+    const isStillOff = adapter !== undefined && scan === diagnose("bluetooth-off");
+    if (isStillOff) return diagnose("bluetooth-hangs");
+
+    this.adapterToReset = undefined;
+    return scan;
+  }
+
+  /** Turns an adapter off and on. Errors are ignored, because the next scan shows if it worked. */
+  private async reset(adapter: string): Promise<void> {
+    for (const power of ["off", "on"] as const) {
+      const result = await this.open((opened) => opened.setPower(adapter, power));
+      if (typeof result !== "string") result.bus.close();
+    }
+  }
+
+  /** Connects to BlueZ and runs `step` with a time limit. Returns the scan, or the problem. */
+  private async open(step: (scan: BluezScan) => Promise<void>): Promise<BluezScan | string> {
     let scan: BluezScan | undefined;
     try {
       await needAdapter(this.files);
       scan = new (await import("./bluez-scan.ts")).BluezScan(this.busPath, (packet) => {
         this.silentRepeats = 0;
+        this.silentScans = 0;
         for (const listener of this.listeners) listener.hear(packet);
       });
-      await withDeadline(this.timers, START_MS_MAX, scan[step](), () => diagnose("no-answer"));
+      await withDeadline(this.timers, START_MS_MAX, step(scan), () => diagnose("no-answer"));
       return scan;
     } catch (error) {
       scan?.bus.close();
@@ -105,6 +142,9 @@ export class BluezRadio implements Radio {
     this.cancel = this.timers.set(REPEAT_MS, () => {
       this.scan?.repeat();
       if (++this.silentRepeats < SILENT_REPEATS_MAX) return this.watch();
+
+      if (this.silentScans !== undefined) this.silentScans += 1;
+      if (this.silentScans === SILENT_SCANS_UNTIL_RESET) this.adapterToReset = this.scan?.adapter;
       this.endScan();
       void this.start();
     });

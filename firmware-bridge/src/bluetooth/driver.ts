@@ -106,6 +106,8 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     get silenceMs() {
       return silenceMs();
     },
+    explainSilence: () =>
+      radio.isSilentAfterReset ? diagnosis(diagnose("bluetooth-silent")) : undefined,
     choices: () => channels?.choices,
     listen(reception) {
       if (digits !== undefined && !KEY_PATTERN.test(digits)) {

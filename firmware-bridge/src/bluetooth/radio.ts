@@ -15,6 +15,11 @@ export interface RadioListener {
 /** A Bluetooth receiver. Its methods never throw. */
 export interface Radio {
   /**
+   * True if the radio used to hear sensors, and resetting its adapter hasn't brought any of them
+   * back. This isn't a failure in itself, because some sensors are quiet for days.
+   */
+  readonly isSilentAfterReset?: boolean;
+  /**
    * Adds a listener, and returns a function that removes it. The radio scans passively for as long
    * as it has listeners.
    */

@@ -34,6 +34,8 @@ export interface WirelessDriver {
   readonly isSignedOff?: boolean;
   /** The kinds of which the device has several values. Undefined until it has described them. */
   choices?(): SensorStatus["choices"];
+  /** Returns the fault to report for a silent device, if the receiver may be the cause. */
+  explainSilence?(): Fault | undefined;
   /** Never throws, and retries by itself. Returns the function that stops it. */
   listen(reception: Reception): () => void | Promise<void>;
 }
@@ -123,7 +125,10 @@ export class WirelessSensor implements Sensor {
     if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.found;
     const open = this.choices()?.find(({ used }) => used === undefined);
     if (open) return fault("sensor-channel-unchosen", { names: open.names.join(", ") });
-    if (this.isSilent()) return fault("sensor-silent", { silent_s: driver.silenceMs / SECOND_MS });
+    if (this.isSilent()) {
+      const silent = fault("sensor-silent", { silent_s: driver.silenceMs / SECOND_MS });
+      return driver.explainSilence?.() ?? silent;
+    }
     return nowMs - this.slowedMs < HOUR_MS ? fault("sensor-flooding") : undefined;
   }
 

@@ -44,6 +44,10 @@ async function until(holds: () => boolean): Promise<void> {
 /** D-Bus and BlueZ on one socket. Sender 0 is a phone, and all others are thermometers. */
 class Bluez {
   readonly calls: string[] = [];
+  /** The values that the adapter's `Powered` property was set to. */
+  readonly powerRequests: boolean[] = [];
+  isPowered = true;
+  canPowerOn = true;
   socket: Socket | undefined;
   readonly wire = require("@homebridge/dbus-native/lib/message.js") as Wire;
 
@@ -81,11 +85,17 @@ class Bluez {
     this.send({ ...content, sender, path: `/${at}`, member: "PropertiesChanged" });
   }
 
-  private answer({ member = "", serial, path = "" }: BusMessage): void {
+  private answer({ member = "", serial, path = "", body = [] }: BusMessage): void {
     this.calls.push(member);
+    if (member === "Set" && path === "/hci0") {
+      const [, [isOn]] = body[2] as [unknown, [boolean]];
+      this.powerRequests.push(isOn);
+      this.isPowered = isOn && this.canPowerOn;
+    }
+
     const at = Number(path.slice(1));
     const adapter = [
-      ["org.bluez.Adapter1", [["Powered", ["b", true]]]],
+      ["org.bluez.Adapter1", [["Powered", ["b", this.isPowered]]]],
       ["org.bluez.AdvertisementMonitorManager1", []],
     ];
     const uuid = at === 0 ? BTHOME.replace("fcd2", "feaa") : BTHOME;
@@ -131,7 +141,16 @@ async function scanning(t: TestContext) {
     assert.equal(fixture.said.pop(), `${addressOf(1)} 20`);
   };
   await works(1);
-  return { ...fixture, bluez, works };
+
+  /** Lets five minutes pass without a packet, and waits until the next scan is running. */
+  const staySilent = async () => {
+    const timersSet = t.mock.method(fixture.timers, "set");
+    fixture.timers.advance(300_000);
+    timersSet.mock.resetCalls();
+    await until(() => timersSet.mock.calls.some((call) => call.arguments[0] === 30_000));
+    timersSet.mock.restore();
+  };
+  return { ...fixture, bluez, works, staySilent };
 }
 
 test("without an adapter, the radio says so once and loads no D-Bus code", async (t) => {
@@ -195,6 +214,35 @@ test("scanning starts anew after silence, and after a message that can't be read
   const message = bluez.wire.marshall({ serial: 1, signature: "u", body: [0] });
   bluez.socket?.write(Buffer.from(message.toString("latin1").replace("\x01u", "\x01h"), "latin1"));
   await until(() => bluez.socket?.destroyed === true);
+  timers.advance(5_000);
+  await works(3);
+});
+
+test("the adapter is turned off and on once if a new scan is silent too", async (t) => {
+  const { radio, bluez, said, works, staySilent } = await scanning(t);
+  await staySilent();
+  assert.equal(bluez.powerRequests.length, 0);
+
+  await staySilent();
+  assert.deepEqual([bluez.powerRequests, radio.isSilentAfterReset], [[false, true], false]);
+
+  await staySilent();
+  assert.deepEqual([bluez.powerRequests, radio.isSilentAfterReset], [[false, true], true]);
+  assert.deepEqual(said, [], "sensors that only send changes must not fail");
+
+  await works(4);
+  assert.equal(radio.isSilentAfterReset, false);
+});
+
+test("an adapter that stays off after a reset is reported, and tried again", async (t) => {
+  const { bluez, timers, said, works, staySilent } = await scanning(t);
+  bluez.canPowerOn = false;
+  await staySilent();
+  timers.advance(300_000);
+  await until(() => said.length > 0);
+  assert.deepEqual(said, [diagnose("bluetooth-hangs")]);
+
+  bluez.canPowerOn = true;
   timers.advance(5_000);
   await works(3);
 });

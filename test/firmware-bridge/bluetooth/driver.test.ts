@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { diagnose } from "#base/problems/diagnoses";
+import { diagnosis } from "#base/problems/fault-error";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
 import { bluetoothDriver } from "#firmware-bridge/bluetooth/driver";
 import { scannerOf } from "#firmware-bridge/bluetooth/scanner";
 import type { PlatformDeps } from "#firmware-bridge/sensors/platform";
 import { SteadySignal } from "#firmware-bridge/wireless/steady-signal";
+import { WirelessSensor } from "#firmware-bridge/wireless/wireless-sensor";
 import { Scheduler } from "../../simulator/scheduler.ts";
 import {
   addressOf,
@@ -15,6 +18,7 @@ import {
   scanResponse,
   thermometer,
 } from "../../support/fakes/radio.ts";
+import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 const mac = addressOf(1);
 const KEY = "231d39c1d7cc1ab1aee224cd096db932";
@@ -49,6 +53,25 @@ test("of two temperatures the first counts, unless somebody chose the second", (
   const names = ["temperature", "temperature_2"];
   assert.deepEqual(driver.choices?.(), [{ kind: "temperature", names, used: "temperature" }]);
   assert.deepEqual(listening({ channels: { temperature: "temperature_2" } }).send(packet), [3]);
+});
+
+test("if resetting the adapter didn't help, only overdue sensors suggest a restart", () => {
+  const healthAfterSilence = (sends: "regularly" | "changes") => {
+    const { radio, driver } = listening({ sends });
+    const clock = new ManualClock();
+    const timers = new ManualTimers(clock);
+    const config = { name: "sensor", updateIntervalMs: 10_000 };
+    const sensor = new WirelessSensor("bluetooth", driver, config, { clock, timers });
+    sensor.start(() => {});
+
+    Object.assign(radio, { isSilentAfterReset: true });
+    timers.advance(16 * MINUTE_MS);
+    return sensor.health();
+  };
+
+  const fault = diagnosis(diagnose("bluetooth-silent"));
+  assert.deepEqual(healthAfterSilence("regularly"), { state: "failing", fault });
+  assert.deepEqual(healthAfterSilence("changes"), { state: "ok" });
 });
 
 test("a driver hears only its own address, and switches the radio off at its end", () => {
