@@ -5,6 +5,7 @@
 //
 // The first line of the table is "name,room". The room can be empty. The program needs only Node.js
 // 20. docs/getting-started.md explains every step.
+import { randomUUID } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -24,6 +25,9 @@ const CARDS_MAX = 200;
 /** Our files on the boot partition, as a running Raspberry Pi OS sees them. */
 const ON_THE_PI = "/boot/firmware/watercooler";
 const CONFIG = "/etc/watercooler/watercooler.yaml";
+const WIFI_FALLBACK = "/etc/NetworkManager/system-connections/wifi-fallback.nmconnection";
+/** Each line has a country code, coordinates and the name of a time zone, separated by tabs. */
+const ZONE_TABLE = "/usr/share/zoneinfo/zone.tab";
 const INSTALLER = join(dirname(fileURLToPath(import.meta.url)), "../install.sh");
 
 const USAGE = `Usage: node make-cards.mjs TABLE.csv --join CODE --deb FILE --ssh-key FILE --out FOLDER
@@ -40,6 +44,8 @@ Options:
   --peer HOST:PORT      The address of a Pi in your office, if the new Pis are on another network.
                         You can repeat this option.
   --user NAME           The user that you log in as (default: pi).
+  --time-zone ZONE      Your office's time zone, such as Europe/Berlin (default: the time zone of
+                        this computer).
   --wifi NAME           The name of your Wi-Fi network. You don't need it if the Pis use Ethernet.
   --wifi-password FILE  A file that contains the Wi-Fi password.
   --country CC          The two-letter code of the country where you use the Wi-Fi, such as PT.
@@ -73,11 +79,20 @@ function main() {
     );
   }
   const cards = cardsOf(text(table), table);
-  const shared = { ...values, wifi: wifiOf(values), key: keyOf(values) };
+  const shared = {
+    ...values,
+    wifi: wifiOf(values),
+    key: keyOf(values),
+    timeZone: timeZoneOf(values),
+  };
   for (const card of cards) write(join(out, card.name), card, shared);
   console.log(
     `Created a folder for each Pi in ${out}. Write Raspberry Pi OS to each SD card, then copy ` +
       `the contents of that Pi's folder to the SD card's "bootfs" partition.`,
+  );
+  console.log(
+    `The Pis will use the time zone ${shared.timeZone}. If your office is in another time zone, ` +
+      "run this command again with --time-zone.",
   );
 }
 
@@ -90,6 +105,7 @@ function read(args) {
     peer: { type: "string", multiple: true },
     user: { ...one, default: "pi" },
     "ssh-key": one,
+    "time-zone": one,
     wifi: one,
     "wifi-password": one,
     country: one,
@@ -167,6 +183,33 @@ function wifiOf({ wifi, "wifi-password": passwordFile, country }) {
   return { name: wifi, password, country };
 }
 
+/**
+ * Returns the chosen time zone, or that of this computer. Node.js still uses some former names,
+ * such as Asia/Calcutta, for which Debian 13 has no file. We therefore look for the zone's current
+ * name in the system's own list.
+ */
+function timeZoneOf({ "time-zone": chosen }) {
+  const zone = resolveZone(chosen);
+  if (zone === undefined) {
+    throw new Mistake("The time zone is unknown. Specify one like this: --time-zone Europe/Berlin");
+  }
+
+  const table = existsSync(ZONE_TABLE) ? text(ZONE_TABLE) : "";
+  const names = table.match(/(?<=^\w\w\t\S+\t)\S+/gm) ?? [];
+  if (names.includes(zone)) return zone;
+  return names.find((name) => resolveZone(name) === zone) ?? zone;
+}
+
+/** Returns the name that Node.js has for a time zone, or undefined for an unknown zone or offset. */
+function resolveZone(timeZone) {
+  try {
+    const name = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
+    return /^[+-]|Unknown/.test(name) ? undefined : name;
+  } catch {
+    return undefined;
+  }
+}
+
 function keyOf({ "ssh-key": path }) {
   const key = text(path).trim();
   if (/^(?:ssh|ecdsa|sk-)\S* \S+/.test(key) && !key.includes("\n")) return key;
@@ -191,11 +234,12 @@ function write(folder, card, shared) {
 }
 
 /** The tasks of cloud-init, which runs only at the first start. */
-function userData({ name, room }, { peer = [], user, key, deb }) {
+function userData({ name, room }, { peer = [], user, key, deb, wifi, timeZone }) {
   const mesh = peer.length > 0 && { mesh: { peers: peer } };
   const config = { node: { name, room }, data: "/var/lib/watercooler", ...mesh };
   return {
     hostname: name,
+    timezone: timeZone,
     manage_etc_hosts: true,
     // Without a user, the first start waits for a keyboard. Unlike "users", this key changes the
     // system's default user, who keeps groups such as gpio.
@@ -207,13 +251,41 @@ function userData({ name, room }, { peer = [], user, key, deb }) {
       ssh_authorized_keys: [key],
     },
     ssh_pwauth: false,
-    write_files: [{ path: CONFIG, permissions: "0640", content: yaml(config) }],
+    write_files: [
+      { path: CONFIG, permissions: "0640", content: yaml(config) },
+      ...(wifi === undefined ? [] : [wifiFallbackOf(wifi)]),
+    ],
     runcmd: [
       // Raspberry Pi OS comes with SSH off. It starts first, in case the installation hangs.
       ["systemctl", "enable", "--now", "ssh"],
       ["sh", `${ON_THE_PI}/install.sh`, `${ON_THE_PI}/${basename(deb)}`],
     ],
   };
+}
+
+/**
+ * Returns a second copy of the Wi-Fi connection, as a keyfile (see nm-settings-keyfile(5)).
+ *
+ * Raspberry Pi OS keeps the connection from "network-config" in /etc/netplan, where a power cut can
+ * leave it empty (raspberrypi/trixie-feedback#99). NetworkManager then uses this copy. We still
+ * need "network-config", because a keyfile can't set the Wi-Fi country.
+ */
+function wifiFallbackOf({ name, password }) {
+  const content = `[connection]
+id=wifi-fallback
+uuid=${randomUUID()}
+type=wifi
+autoconnect-priority=-1
+
+[wifi]
+ssid=${Buffer.from(name).join(";")};
+
+[wifi-security]
+key-mgmt=wpa-psk
+psk=${password.replaceAll("\\", "\\\\").replaceAll(" ", "\\s")}
+`;
+  // NetworkManager ignores a keyfile that other users can read.
+  return { path: WIFI_FALLBACK, permissions: "0600", content };
 }
 
 function networkOf({ wifi }) {

@@ -35,6 +35,7 @@ export function cardMaker(context: TestContext) {
     ];
     return spawnSync(process.execPath, [join(CARDS, "make-cards.mjs"), ...args], {
       encoding: "utf8",
+      env: { ...process.env, TZ: "Europe/Berlin" },
     });
   };
   return { put, out, make };

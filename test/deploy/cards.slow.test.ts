@@ -10,8 +10,13 @@ import { cardMaker, EXAMPLE_TABLE, JOIN_CODE } from "./card-maker.ts";
 
 interface UserData {
   readonly hostname: string;
+  readonly timezone: string;
   readonly user: { readonly name: string; readonly ssh_authorized_keys: string[] };
-  readonly write_files: readonly { readonly path: string; readonly content: string }[];
+  readonly write_files: readonly {
+    readonly path: string;
+    readonly permissions: string;
+    readonly content: string;
+  }[];
   readonly runcmd: readonly (readonly string[])[];
 }
 
@@ -63,7 +68,7 @@ test("cards: the Wi-Fi and the SSH key are copied exactly, with special characte
     ...["--wifi", "Office: 1", "--wifi-password", put("wifi", `${password}\n`)],
   );
   assert.equal(made.status, 0, made.stderr);
-  const { user } = userDataIn(join(out, "lab-pi"));
+  const { user, write_files: files } = userDataIn(join(out, "lab-pi"));
   assert.equal(user.name, "ana");
   assert.deepEqual(user.ssh_authorized_keys, [key]);
   const network = parse(readFileSync(join(out, "lab-pi/network-config"), "utf8")) as {
@@ -73,6 +78,24 @@ test("cards: the Wi-Fi and the SSH key are copied exactly, with special characte
   const { wlan0 } = network.network.wifis;
   assert.deepEqual(wlan0["access-points"], { "Office: 1": { password } });
   assert.equal(wlan0["regulatory-domain"], "PT");
+
+  const keyfile = files.find(({ path }) => path.endsWith(".nmconnection")) ?? assert.fail();
+  const lines = keyfile.content.split("\n");
+  assert.equal(keyfile.permissions, "0600");
+  assert.ok(lines.includes("ssid=79;102;102;105;99;101;58;32;49;"));
+  assert.ok(lines.includes("psk=\\s\"p:a#s\\\\s'\\sé"));
+});
+
+test("cards: the Pis get this computer's time zone, unless another one is chosen", (context) => {
+  const { out, make } = cardMaker(context);
+  const zoneWith = (...args: readonly string[]) => {
+    assert.equal(make(EXAMPLE_TABLE, ...args).status, 0);
+    return userDataIn(join(out, "hall-pi")).timezone;
+  };
+
+  assert.equal(zoneWith(), "Europe/Berlin");
+  assert.equal(zoneWith("--time-zone", "america/new_york"), "America/New_York");
+  assert.equal(zoneWith("--time-zone", "Asia/Calcutta"), "Asia/Kolkata");
 });
 
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache");
@@ -130,6 +153,8 @@ test("cards: a mistake in the table is an error of one line, and nothing is writ
     [["--ssh-key", put("key", "-----BEGIN")], /\.pub/],
     [["--ssh-key", "/nonexistent"], /can't be read \(ENOENT\)/],
     [["--user", "root"], /can't be the user/],
+    [["--time-zone", "Berlin"], /time zone is unknown/],
+    [["--time-zone", "+01:00"], /time zone is unknown/],
     [["--wlan", "x"], /--wlan.*See --help/],
   ];
   for (const [args, expected] of wrong) {
