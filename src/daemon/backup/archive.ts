@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import {
   createReadStream,
   createWriteStream,
+  fchownSync,
   openSync,
   readSync,
   renameSync,
@@ -54,16 +55,28 @@ export interface PackOptions {
   progress(doneBytes: number, allBytes: number): void;
 }
 
-/** Writes a file that gets its name only if `write` succeeds. Rejects with system errors. */
+/** The numeric IDs of a user and their group. */
+export interface FileOwner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/**
+ * Writes a file that gets its name only if `write` succeeds. Only its owner can read it, who is the
+ * current user by default. Rejects with system errors.
+ */
 export async function writeWhole<T>(
   path: string,
   write: (file: WriteStream) => Promise<Result<T>>,
+  owner?: FileOwner,
 ): Promise<Result<T>> {
   const part = `${path}.part`;
   // An existing file could have another mode, or be a link to another place.
   rmSync(part, { force: true });
-  const file = createWriteStream(part, { fd: openSync(part, "wx", OWNER_ONLY) });
+  const fd = openSync(part, "wx", OWNER_ONLY);
+  const file = createWriteStream(part, { fd });
   try {
+    if (owner !== undefined) changeOwner(fd, owner);
     const written = await write(file);
     if (!written.ok) return written;
     syncToDisk(part);
@@ -73,6 +86,14 @@ export async function writeWhole<T>(
   } finally {
     file.destroy();
     rmSync(part, { force: true });
+  }
+}
+
+function changeOwner(fd: number, { uid, gid }: FileOwner): void {
+  try {
+    fchownSync(fd, uid, gid);
+  } catch {
+    // FAT on a USB stick and some network drives have no owners, but can still hold a backup.
   }
 }
 

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { ExitError } from "#base/exit";
 import { err, ok, type Result } from "#base/result";
 import { asSentence } from "#base/text/as-sentence";
@@ -22,6 +22,7 @@ import { identityFromPem, KEY_FILE } from "#trust/keys/identity";
 import { checkDataFormat } from "#trust/members/membership-file";
 import {
   CONFIG_FILE,
+  type FileOwner,
   FORMAT,
   MANIFEST_FILE,
   OWNER_ONLY,
@@ -35,6 +36,8 @@ import type { BackupBody } from "./schemas.ts";
 export interface BackupJob extends PackOptions {
   /** The backup to write. */
   readonly path: string;
+  /** Who the backup belongs to. The default is the current user. */
+  readonly owner?: FileOwner | undefined;
   readonly overwrite: "refuse" | "replace";
   readonly history: "with" | "without";
   readonly dataDir: string;
@@ -63,12 +66,19 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
   if (existsSync(path) && !lstatSync(path).isFile()) {
     return err(`${path} is not a regular file. Specify a file name, such as pi.backup.`);
   }
+  if (!existsSync(dirname(path))) {
+    return err(`Can't find the folder ${dirname(path)}. Create it, or choose another folder.`);
+  }
   if (job.overwrite === "refuse" && existsSync(path)) {
     return err(`${path} already exists. Choose another file name, or add --force to overwrite it.`);
   }
   try {
     const config = configPath === undefined ? undefined : readFileSync(configPath);
-    return await writeWhole(path, (file) => asOwner(dataDir, () => packNode(job, config, file)));
+    return await writeWhole(
+      path,
+      (file) => asOwner(dataDir, () => packNode(job, config, file)),
+      job.owner,
+    );
   } catch (error) {
     if (error instanceof ExitError) throw error;
     return err(

@@ -8,6 +8,7 @@ import type { Config } from "#config/config";
 import { backUp } from "#daemon/backup/back-up";
 import { joinOffice } from "#daemon/join";
 import type { EnterPorts } from "#trust/joining/enter-office";
+import { assertFailed, run } from "../../support/cli-harness.ts";
 import {
   backUpStopped,
   contents,
@@ -35,7 +36,7 @@ async function machine(context: TestContext) {
   return { dataDir, roots, backup };
 }
 
-test("with sudo, a backup belongs to root and restored files to the service", {
+test("root's own backup belongs to root, and restored files to the service", {
   skip,
 }, async (t) => {
   const { dataDir, backup } = await machine(t);
@@ -43,6 +44,20 @@ test("with sudo, a backup belongs to root and restored files to the service", {
   assert.ok((await restoreInto(backup, dataDir, "move aside")).ok);
   assert.equal(execFileSync("find", [dataDir, "!", "-uid", `${NOBODY}`]).toString(), "");
   assert.deepEqual([process.geteuid?.(), process.getegid?.()], [0, 0]);
+});
+
+test("a backup belongs to the user who ran sudo, and no one else can read it", {
+  skip,
+}, async (t) => {
+  const { dataDir, roots } = await machine(t);
+  const backUpTo = (file: string) =>
+    run(["backup", file, "--data", dataDir], { SUDO_UID: "1234", SUDO_GID: "2345" }, roots);
+
+  assert.equal((await backUpTo("own.backup")).code, 0);
+  const { uid, gid, mode } = statSync(join(roots, "own.backup"));
+  assert.deepEqual([uid, gid, mode & 0o777], [1234, 2345, 0o600]);
+
+  assertFailed(await backUpTo("stick/own.backup"), 1, /Can't find the folder \S+stick\./);
 });
 
 test("a link in the data folder does not put root's files into a backup", { skip }, async (t) => {

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Config } from "#config/config";
 import { backupCopiesSchema } from "#daemon/backup/schemas";
@@ -48,6 +49,7 @@ async function backup(cli: Cli, file: string, options: BackupArguments): Promise
   const loaded = await load(cli, options);
   const made = await cli.backup(loaded, {
     path: resolve(cli.cwd, file),
+    owner: findSudoUser(cli),
     overwrite: options.force ? "replace" : "refuse",
     history: options.withoutHistory ? "without" : "with",
     signal: cli.signal,
@@ -64,6 +66,15 @@ async function backup(cli: Cli, file: string, options: BackupArguments): Promise
     `Backed up this Pi to ${made.file} (${bytes(made.bytes)}).\n` +
       "The file contains the Pi's private key, so store it where no one else can read it.\n",
   );
+}
+
+const idSchema = v.pipe(v.string(), v.digits(), v.transform(Number));
+const sudoUserSchema = v.object({ uid: idSchema, gid: idSchema });
+
+/** Returns the user who ran sudo, if any. They have to own the backup to fetch it with scp. */
+function findSudoUser({ env }: Cli) {
+  const user = v.safeParse(sudoUserSchema, { uid: env.SUDO_UID, gid: env.SUDO_GID });
+  return user.success ? user.output : undefined;
 }
 
 /** A client for the node on this machine: the one that is named, else the configured one. */
