@@ -11,7 +11,9 @@ import { pattern, textPattern } from "../support/catalogue-texts.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import { accessibilityIssues, launch, screenshot, skip, waitForText } from "./chromium.ts";
-import { signIn } from "./sign-in.ts";
+import { serveDashboard, startOffice } from "./served-office.ts";
+import { openSignedIn, signIn } from "./sign-in.ts";
+import { openPage } from "./six-rooms.ts";
 
 const MS_MAX = 60_000;
 const LOG_LINE = "TypeError: <b>the sensor</b> has no address";
@@ -126,6 +128,32 @@ test("updates on the page of the Pis", { skip }, async (context) => {
     await page.getByText("Update a Pi from the command line").click();
     await page.getByLabel("Download Watercooler from").waitFor();
   });
+
+  await context.test(
+    "the online Pi with the newest version is preselected as the source",
+    async (t) => {
+      const [kitchen, newer, offline] = await startOffice(t, ["kitchen", "studio", "attic"]);
+      assert.ok(newer && offline);
+      newer.version = "0.1.0+202701010000";
+      offline.version = "0.2.0";
+      for (const pi of [newer, offline]) {
+        await pi.stop();
+        await pi.start();
+        await kitchen.office.run(20_000);
+      }
+      offline.kill("powerCut");
+      await kitchen.office.run(20_000);
+
+      const { bearer } = await kitchen.addAdministrator();
+      const { port } = await serveDashboard(t, kitchen);
+      const { page: other } = await openPage(browser, t, port);
+      await openSignedIn(other, `http://127.0.0.1:${port}/#/pis`, { token: bearer });
+      await other.getByText("Update a Pi from the command line").click();
+
+      assert.equal(await other.getByLabel("Download Watercooler from").inputValue(), newer.host.id);
+      await screenshot(other, "updates-source");
+    },
+  );
 
   await context.test("only the chosen Pi got the request to restart", async () => {
     const requestOf = (pi: typeof lab) => textOrEmpty(join(pi.plan.data, "update-request"));

@@ -1,4 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
+import { compareVersions } from "#base/text/version";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { InstallerDocument } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
@@ -26,7 +27,8 @@ export function InstallLine({ office, code }: InstallLineProps) {
   if (own === "asking") return <p class="muted">{tCommon("loading")}</p>;
 
   const release = own && releaseLine(own, code);
-  const id = picked ?? (release ? RELEASE : office.self.id);
+  const source = code === undefined ? findNewestPi(office) : office.self.id;
+  const id = picked ?? (release ? RELEASE : source);
   const pi = office.nodes.get(id);
   const options = [...office.nodes.values()]
     .filter((one) => one.state === "online" || one === pi)
@@ -49,6 +51,15 @@ export function InstallLine({ office, code }: InstallLineProps) {
       {!pi && release && <Line line={release} code={code} />}
     </>
   );
+}
+
+/** Returns the ID of the online Pi with the newest version, preferring the serving Pi. */
+function findNewestPi({ nodes, self }: LiveOffice): string {
+  const ownVersion = nodes.get(self.id)?.version ?? "";
+  const [newest] = [...nodes.values()]
+    .filter(({ state, version }) => state === "online" && compareVersions(version, ownVersion) > 0)
+    .sort((left, right) => compareVersions(right.version, left.version));
+  return newest?.id ?? self.id;
 }
 
 interface LineOfPiProps {
