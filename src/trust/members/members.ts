@@ -10,8 +10,10 @@ import { listOperations } from "#feature/list-operations";
 import { type Operation, operation, Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ONLY } from "#mesh/tables/keys";
+import type { Attribution } from "#mesh/tables/lww-map-write";
 import { deviceChange, successorChange } from "#office/devices/changes";
 import { officeDevices } from "#office/devices/devices";
+import { deviceTable } from "#office/devices/tables";
 import { lastHistoryChange } from "#office/history/exchange/publisher";
 import { nodeName, nodeRoom } from "#office/nodes/nodes";
 import { nodeTable, piTable } from "#office/nodes/tables";
@@ -47,7 +49,7 @@ export const memberOperations: readonly Operation[] = [
       409: "The last connected Pi can't be removed.",
       422: "A Pi can't be its own successor.",
     },
-    run: ({ params, query, caller, context }) => {
+    run: async ({ params, query, caller, context }) => {
       const { self, mesh, replica } = context;
       const old = knownMember(context, params.id);
       const successor = query.successor && knownMember(context, query.successor).id;
@@ -59,6 +61,8 @@ export const memberOperations: readonly Operation[] = [
       // Pis first. Otherwise, every Pi would make its own copies.
       if (old.id === self) checkOthersRemain(context);
       else mesh.keep(replica.survivorsOf(old.id));
+
+      if (!successor) keepRooms(context, old, await caller.author());
 
       // The removal comes last, so that the request can be repeated after a crash.
       return caller.change([
@@ -122,6 +126,20 @@ function removalOf({ self, replica, joinedAs }: FeatureContext, { id, name }: Me
 
   const staying = [...admitted].slice(0, STAYING_MAX).map(idSuffix);
   return removedPiTable.change({ node: id, remover: self }, { name: name ?? undefined, staying });
+}
+
+/**
+ * Stores a Pi's room in each of its devices that has no room of its own, because the Pi's entries
+ * are about to be deleted. This doesn't use `caller.change`, because a conflict between two devices
+ * or a full quota must never prevent the removal of a stolen Pi.
+ */
+function keepRooms(context: FeatureContext, { id, room }: Member, author: Attribution): void {
+  if (!room) return;
+
+  for (const device of officeDevices(context.replica).values()) {
+    if (device.pi !== id || !device.isAdopted || device.room !== undefined) continue;
+    deviceTable.set(context, device.id, { ...device.settings, room }, author);
+  }
 }
 
 function handOver(replica: Replica, { id, name, room }: Member, successor: NodeId): Change[] {

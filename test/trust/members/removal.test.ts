@@ -3,6 +3,7 @@ import test from "node:test";
 import { utf8 } from "#base/bytes/bytes";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { JSON_BYTES_MAX } from "#mesh/tables/lww-map-write";
+import { deviceChange } from "#office/devices/changes";
 import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
 import { idSuffix, removedPiTable, STAYING_MAX } from "#trust/members/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
@@ -52,6 +53,23 @@ test("the values, revocations and admissions of a removed Pi stay", async (t) =>
   const member = await first.call<MemberDocument>(`GET /v1/members/${grandchild.host.id}`);
   assert.equal(member.admitted_by, child.host.id);
   await assert.rejects(remove(first, old), { status: 404 });
+});
+
+test("the devices of a removed Pi stay in their rooms", async (t) => {
+  const office = new TrustedOffice(t);
+  const first = await office.first();
+  const old = await office.admit(first, "old");
+  await office.agree([first, old]);
+  const settings = { platform: "push", pi: old.host.id };
+  await first.change([
+    deviceChange("desk", { ...settings, name: "Desk" }),
+    deviceChange("wine", { ...settings, name: "Wine", room: "cellar" }),
+  ]);
+
+  await remove(first, old);
+
+  const devices = await first.call<{ room: string }[]>("GET /v1/devices");
+  assert.deepEqual(devices.map(({ room }) => room).sort(), ["cellar", "old"]);
 });
 
 test("Pis that a removed Pi admits in another partition are refused, but their values stay", async (t) => {
