@@ -523,7 +523,14 @@ if [ ! -d /run/systemd/system ] && [ -z "$(systemctl is-active watercooler 2>/de
   exit 0
 fi
 
-if [ "$member" = yes ] && [ -n "$join" ]; then
+if [ -n "$join" ] && grep -qs '"removed": true' "$DATA/membership.json"; then
+  say "This Pi was removed from its office, so it is starting again as a new Pi."
+  [ "$join" != new ] || join=--new
+  systemctl stop watercooler
+  watercooler join "$join" ${peer:+"$peer"} >/dev/null ||
+    stop "This Pi could not join the office. Fix the error above, then try again."
+  systemctl start watercooler || true
+elif [ "$member" = yes ] && [ -n "$join" ]; then
   say "This Pi already belongs to an office, so it stays there. To move it to another office, run:" \
     "sudo watercooler join CODE --leave"
 fi

@@ -26,6 +26,7 @@ import { zoneTable } from "#office/settings/tables";
 import { updatesFeature } from "#office/updates/feature";
 import type { EnterPorts } from "#trust/joining/enter-office";
 import { setupCodeFile } from "#trust/keys/setup-code-file";
+import { isMarkedAsRemoved, writeMembership } from "#trust/members/membership-file";
 import { accessFacts } from "./access-facts.ts";
 import { diskFaults } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
@@ -80,6 +81,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
 
   const config = given.isAdHoc ? await withFreePorts(given, ports.log) : given;
   const opened = openMesh(config, data.value, ports);
+  watchForRemoval(config, data.value, opened);
   if (opened.context.mesh.isForgotten) {
     ports.refused?.();
     data.value.store.close();
@@ -116,6 +118,26 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     core: { node: mesh, counters },
     stop,
   });
+}
+
+/**
+ * Records this Pi's removal in its membership file. That lets the installer and `watercooler join`
+ * see that the Pi is free to join again, without opening the store.
+ */
+function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: OpenedMesh): void {
+  const { mesh, log } = context;
+  const record = () => {
+    if (!mesh.isForgotten || isMarkedAsRemoved(dataDir)) return;
+
+    try {
+      writeMembership(dataDir, { ...data.membership, removed: true });
+    } catch (error) {
+      log.write("warn", "Couldn't record this Pi's removal.", { error: (error as Error).message });
+    }
+  };
+
+  record();
+  mesh.onOverlay(record);
 }
 
 /** Creates a node's features and its API, and lists their services in the order of starting. */

@@ -608,6 +608,7 @@ export class MeshDriver {
     }
     this.saveAll();
     this.leave();
+    this.notifyOverlay();
   }
 
   /** Copies the entries that must outlive another node, unless some node already copied them. */

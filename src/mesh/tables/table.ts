@@ -126,7 +126,7 @@ export abstract class KeyedTable<K> {
 
 export const REMOVED =
   'This Pi has been removed from the office. To add it again, run "sudo watercooler join ' +
-  'CODE --leave" on it.';
+  'CODE" on it.';
 
 /** Converts a failed write to an HTTP status (409 or 507) and a message for the user. */
 export function explainWriteFailure(failure: WriteFailure): WriteRefusal {

@@ -46,7 +46,8 @@ export class MeshStatus implements Service {
     return {
       mesh: meshId,
       self,
-      active: [...views.active.keys()],
+      // The overlay of a removed node has stopped, so its view is out of date.
+      active: mesh.isForgotten ? [] : [...views.active.keys()],
       passive: [...views.passive.keys()],
       nodes: names.size,
       digest: toHex(replica.digest()),

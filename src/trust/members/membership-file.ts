@@ -20,6 +20,8 @@ const schema = v.object({
   mesh: v.string(),
   credential: v.string(),
   contacts: v.optional(v.array(v.string()), []),
+  // `install.sh` looks for this key too.
+  removed: v.optional(v.literal(true)),
 });
 
 /** A node's stored membership, which consists of the office's id and the node's credential. */
@@ -28,6 +30,8 @@ export interface Membership {
   readonly credential: Uint8Array;
   /** Addresses of members, in addition to those that are configured or discovered on the LAN. */
   readonly contacts: readonly string[];
+  /** Set once the node has learnt that it was removed from the office. */
+  readonly removed?: true;
 }
 
 export function membershipPath(dataDir: string): string {
@@ -66,18 +70,28 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
         `${path} is damaged. Restore it from a backup, or delete it and join the office again.`,
       );
     }
-    const { contacts } = parsed.output;
+    const { contacts, removed } = parsed.output;
     const credential = new Uint8Array(Buffer.from(parsed.output.credential, "base64"));
-    return ok({ mesh, credential, contacts });
+    return ok({ mesh, credential, contacts, ...(removed && { removed }) });
   } catch (error) {
     return err(`Can't read ${path}: ${(error as Error).message}`);
   }
 }
 
+/** Whether the Pi in this data folder knows that it was removed. False if that can't be read. */
+export function isMarkedAsRemoved(dataDir: string): boolean {
+  const membership = readMembership(dataDir);
+  return membership.ok && membership.value?.removed === true;
+}
+
 /** Saves a membership, readable only by this user. Throws if it can't be written. */
 export function writeMembership(dataDir: string, membership: Membership): void {
-  const { mesh, contacts } = membership;
+  const { mesh, contacts, removed } = membership;
   const credential = Buffer.from(membership.credential).toString("base64");
-  const text = JSON.stringify({ format: FORMAT, mesh, credential, contacts }, undefined, 2);
+  const text = JSON.stringify(
+    { format: FORMAT, mesh, credential, contacts, removed },
+    undefined,
+    2,
+  );
   writeSecret(membershipPath(dataDir), `${text}\n`);
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { packageLine } from "#trust/members/shared/install-line";
+import { until } from "../../support/until.ts";
 import { type Container, FILES } from "./container.ts";
 import {
   Administrator,
@@ -63,5 +64,16 @@ test("Pis take the package from a running one", async (t) => {
       await second.shell(`ls ${KEPT_PACKAGES}`),
       `watercooler_${OLDER}_amd64.deb\nwatercooler_${NEWER}_amd64.deb\n`,
     );
+  });
+
+  await t.test("a removed Pi joins again with a new line, as a new Pi", async () => {
+    const { id } = (await selfOf(second)) ?? assert.fail();
+    await first.shell("watercooler pi remove kitchen-pi");
+    const knows = async () => (await second.shell("watercooler status")).includes("was removed");
+    await until("the Pi knows of its removal", knows);
+
+    await paste(second, packageLine(await olivia.installer(first), await olivia.joinCode(first)));
+    await untilAllRun([first, second], NEWER);
+    assert.notEqual((await selfOf(second))?.id, id);
   });
 });

@@ -108,6 +108,8 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     await remove(d, "d");
     await until("no connection to it", async () => (await isConnected()) === false);
     assert.equal(await d.push("box", 21), 409);
+    assert.match((await run(["status", "--node", d.api ?? ""])).stdout, /^1 Pi online$/m);
+    assert.deepEqual((await d.get<MeshDocument>("/v1/mesh"))?.active, []);
     assert.match(
       await d.text("/v1/health"),
       /was removed from the office\. .*run \\"sudo watercooler join/,
@@ -118,10 +120,10 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     await agree([b, c], "b,c");
   });
 
-  await t.test("a removed Pi joins again as a new one", async () => {
+  await t.test("a removed Pi joins again as a new one, without --leave", async () => {
     const { code } = await newJoinCode(b);
     assertFailed(await joinWith(c, code, portB, "--leave"), 1, /is running on this Pi\. Stop it/);
-    assert.equal((await joinWith(d, code, portC, "--leave")).code, 0);
+    assert.equal((await joinWith(d, code, portC)).code, 0);
     await up(d);
     await agree([b, c, d], "b,c,d");
   });

@@ -29,7 +29,7 @@ interface JoinArguments extends LocalOptions {
   readonly new?: true;
 }
 
-/** Makes this Pi a member of an office. A removed Pi and a copied card need it with `--leave`. */
+/** Makes this Pi a member of an office. A Pi that knows that it was removed needs no `--leave`. */
 async function join(
   cli: Cli,
   code: string | undefined,
@@ -43,9 +43,11 @@ async function join(
     );
   }
   const { config } = await load(cli, options);
-  const ifMember = options.leave ? "leave" : "refuse";
+  const { isMarkedAsRemoved } = await import("#trust/members/membership-file");
+  const isLeaving = options.leave === true || isMarkedAsRemoved(config.dataDir);
+  const ifMember = isLeaving ? "leave" : "refuse";
   // A Pi can't leave its office while it runs. One that waits for an office reads the new files.
-  const isStopped = process.getuid?.() === 0 && options.leave === true && (await isServiceActive());
+  const isStopped = process.getuid?.() === 0 && isLeaving && (await isServiceActive());
   if (isStopped) await systemctl("stop");
   try {
     const joined = await cli.joinOffice(config, { code, address, ifMember });
