@@ -65,9 +65,49 @@ jobs:
           path: dist/packages
           if-no-files-found: error
 
+  # Nothing is published unless each package installs and starts on its own kind of processor.
+  # test/system/updates/readme.test.ts runs these steps too.
+  install:
+    needs: build
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          name: packages
+      - name: Give the service a private network, because it scans its subnet
+        run: |
+          sudo ip netns add office
+          sudo ip -netns office -batch - <<END
+          link add eth0 type veth peer name switch
+          address add 10.78.0.2/24 dev eth0
+          link set lo up
+          link set eth0 up
+          link set switch up
+          END
+          sudo mkdir -p /etc/systemd/system/watercooler.service.d
+          sudo tee /etc/systemd/system/watercooler.service.d/network.conf <<END
+          [Service]
+          NetworkNamespacePath=/run/netns/office
+          END
+      - name: Install the package with the installer that it contains
+        run: |
+          dpkg-deb --extract watercooler_*_"$(dpkg --print-architecture)".deb unpacked
+          cp unpacked/usr/share/watercooler/install.sh .
+          sudo nsenter --net=/run/netns/office sh install.sh
+      - name: Check that the service runs, and serves the dashboard and the manual
+        run: |
+          sudo systemctl status --no-pager watercooler
+          for path in /v1/node / /manual/; do
+            sudo nsenter --net=/run/netns/office curl -fsS -o /dev/null "http://10.78.0.2:8080$path"
+          done
+
   # Only this job gets the key. It installs nothing, and runs no code of a dependency or of the build.
   sign:
-    needs: build
+    needs: install
     runs-on: ubuntu-latest
     environment: release
     steps:

@@ -1,23 +1,12 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import test from "node:test";
-import { parse } from "yaml";
-import { inRepository } from "../support/repository.ts";
-
-interface Step {
-  readonly run?: string;
-  readonly uses?: string;
-  readonly with?: { readonly name?: string };
-}
-
-const file = inRepository(".github/workflows/release.yml");
-const { jobs } = parse(readFileSync(file, "utf8")) as { jobs: Record<string, { steps: Step[] }> };
+import { RELEASE_JOBS as jobs, type WorkflowStep } from "./release-jobs.ts";
 
 const npmLines = (job: string) =>
   (jobs[job]?.steps ?? []).flatMap(({ run = "" }) => run.match(/\bnp[mx] .*/g) ?? []);
 
 test("the release is built in a job that runs no test and no install script", () => {
-  const uploadsPackages = (step: Step) =>
+  const uploadsPackages = (step: WorkflowStep) =>
     step.uses?.startsWith("actions/upload-artifact") && step.with?.name === "packages";
   const builders = Object.keys(jobs).filter((job) => jobs[job]?.steps.some(uploadsPackages));
 
@@ -30,4 +19,14 @@ test("only the job that signs gets the key, and it runs no npm package", () => {
 
   assert.deepEqual(withKey, ["sign"]);
   assert.deepEqual(npmLines("sign"), []);
+});
+
+test("nothing is signed or published before the packages have been installed", () => {
+  const waitsForInstall = (job: string): boolean => {
+    const previous = jobs[job]?.needs;
+    return previous !== undefined && (previous === "install" || waitsForInstall(previous));
+  };
+
+  const earlier = Object.keys(jobs).filter((job) => !waitsForInstall(job));
+  assert.deepEqual(earlier, ["test", "build", "install"]);
 });
