@@ -3,16 +3,21 @@
 // PACKAGE=FILE takes a package that is already built.
 import { resolve } from "node:path";
 import { testPackage } from "../virtual-pi/packages.mjs";
-import { orExit, prepare, runTests } from "../virtual-pi/tools.mjs";
+import { orExit, prepareWith, runTests } from "../virtual-pi/tools.mjs";
+import { downloads } from "./downloads.mjs";
+import { startRelay } from "./relay.mjs";
 import { containerRoot } from "./root.mjs";
 
-const MORE_TOOLS = {
+const TOOLS = {
   "ansible-playbook": "ansible-core",
   "systemd-nspawn": "systemd-container",
   "dpkg-scanpackages": "dpkg-dev",
   "g++": "g++",
   gpg: "gnupg",
   ip: "iproute2",
+  mmdebstrap: "mmdebstrap",
+  openssl: "openssl",
+  xz: "xz-utils",
 };
 /**
  * The tests get a network without any card, so no container has a way out. Their mounts and
@@ -30,12 +35,13 @@ if (process.getuid?.() !== 0) {
   process.exit(1);
 }
 
-const { cache, debian, work } = prepare(MORE_TOOLS);
+const { cache, debian, work } = prepareWith(TOOLS);
 
 function make() {
   const root = containerRoot(cache, debian);
   const built = process.env.PACKAGE ?? testPackage({ cache, work, arch: "amd64", version: "1.0" });
-  return { CONTAINER_FILES: JSON.stringify({ root, work, built: resolve(built) }) };
+  const internet = { folder: downloads({ cache, work }), ...startRelay({ root, work }) };
+  return { CONTAINER_FILES: JSON.stringify({ root, work, internet, built: resolve(built) }) };
 }
 
 // unshare ignores these signals, but ends when this process ends.

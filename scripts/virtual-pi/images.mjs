@@ -64,7 +64,7 @@ export function writeRoot(folder, mmdebstrap) {
  * A read-only disk with Debian, and with `more` packages than the few that every guest has. The
  * cache keeps one disk of each `name`.
  */
-export function rootImage(cache, suite, more = [], name = more.length === 0 ? "root" : "lite") {
+export function rootImage(cache, suite, more = [], name = "root") {
   const packages = [...ROOT_PACKAGES, ...more].join();
   const key = createHash("sha256").update(packages).digest("hex").slice(0, 12);
   const prefix = `${name}-${suite}-`;

@@ -1,7 +1,6 @@
 // "npm run tool -- test-install": builds two versions of the Debian package, then runs the tests in
-// test/system/install, which install one on a virtual Pi and upgrade to the other. Two more
-// virtual Pis install from a clone, as the README says, and one loses power during updates.
-import { downloads } from "./downloads.mjs";
+// test/system/install, which install one on a virtual Pi and upgrade to the other. Another
+// virtual Pi loses power during updates.
 import { bootImage, emptyDisk, packagesImage, rootImage } from "./images.mjs";
 import { kernel } from "./kernel.mjs";
 import { testPackage } from "./packages.mjs";
@@ -16,10 +15,9 @@ const MORE_TOOLS = {
   "dpkg-scanpackages": "dpkg-dev",
   gpg: "gnupg",
   lintian: "lintian",
-  openssl: "openssl",
   socat: "socat",
 };
-/** Raspberry Pi OS Lite comes with these, but without git. */
+/** Raspberry Pi OS Lite comes with these. */
 const LITE = ["ca-certificates", "curl", "g++", "sudo", "xz-utils"];
 
 const { cache, debian, work } = prepare(MORE_TOOLS);
@@ -35,14 +33,10 @@ function make() {
   const amd64 = [build(OLDER, "gzip"), build(NEWER, "none")];
   console.log(`A virtual Pi: Debian ${debian}, Linux ${release}`);
   const machine = { kernel: image, initramfs, root, app: packagesImage(work, amd64), work };
-  const clone = {
-    root: rootImage(cache, debian, LITE),
-    disks: [emptyDisk(work), emptyDisk(work)],
-    downloads: downloads({ cache, work }),
-  };
-  const updates = { built: amd64[1], disk: emptyDisk(work) };
+  const lite = rootImage(cache, debian, LITE, "lite");
+  const updates = { built: amd64[1], root: lite, disk: emptyDisk(work) };
   const disks = { disk: emptyDisk(work), secondDisk: emptyDisk(work) };
-  const given = { ...machine, ...disks, versions: [OLDER, NEWER], clone, updates };
+  const given = { ...machine, ...disks, versions: [OLDER, NEWER], updates };
   return {
     VIRTUAL_PI_INSTALL: JSON.stringify(given),
     PACKAGE_AMD64: amd64[0],

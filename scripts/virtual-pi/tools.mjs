@@ -59,17 +59,22 @@ function suite() {
  * Installs the tools, or ends the program with a reason. Returns the cache folder, the name of the
  * guest's Debian release, and a temporary folder.
  */
-export function prepare(moreTools = {}) {
+export function prepareWith(tools) {
   process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
   process.env.PATH = `${process.env.PATH}:/usr/sbin:/sbin`;
   if (process.platform !== "linux" || process.arch !== "x64") skip("they need Linux on x86-64.");
   const debian = suite();
   if (debian === undefined) skip("they need Debian.");
-  needTools({ ...TOOLS, ...moreTools });
+  needTools(tools);
   mkdirSync(CACHE, { recursive: true });
   const work = mkdtempSync(join(tmpdir(), "watercooler-virtual-pi-"));
   process.on("exit", () => rmSync(work, { recursive: true, force: true }));
   return { cache: CACHE, debian, work };
+}
+
+/** Like `prepareWith`, but also installs QEMU and the tools that create its disks. */
+export function prepare(moreTools = {}) {
+  return prepareWith({ ...TOOLS, ...moreTools });
 }
 
 /** Returns the result of `make`. If it fails, prints the reason and ends the program. */

@@ -19,7 +19,6 @@ export interface MachineFiles {
   readonly cable?: { readonly here: number; readonly there: number };
   /** For each port of GATEWAY, the loopback port of the host that it leads to. */
   readonly gateway?: Readonly<Record<string, number>>;
-  readonly memoryMb?: number;
   /** QEMU creates this socket for a Bluetooth chip on the third serial port. */
   readonly chip?: string;
   /** A folder that is always removed after the tests. */
@@ -248,7 +247,7 @@ function qemuCommand(
   const slow = ["-accel", "tcg,thread=multi", "-cpu", board.cpu];
   return [
     ...[board.qemu, "-machine", board.machine, "-smp", "2"],
-    ...["-m", String(files.memoryMb ?? MEMORY_MB)],
+    ...["-m", String(MEMORY_MB)],
     ...(accelerator === "kvm" ? fast : slow),
     ...["-nodefaults", "-no-user-config", "-no-reboot", "-display", "none", "-serial", "stdio"],
     ...["-chardev", `socket,id=box,path=${sockets.box}`, ...board.secondPort],

@@ -98,7 +98,7 @@ test("the package on a Pi", { skip }, async (t) => {
     // Both machines have the same address on eth0.
     await second.shell("ip link set eth0 down && hostname kitchen-pi");
     await Promise.all([pi.plugIn("192.168.7.1"), second.plugIn("192.168.7.2")]);
-    // This Debian has no curl. from-clone.test.ts pastes the whole line.
+    // This Debian has no curl. The tests in containers paste the whole line.
     const { code } = JSON.parse(await pi.shell("watercooler pi add --json")) as { code: string };
     const output = await second.install(older, `--join ${code}`);
     assert.match(output, /kitchen-pi in Kitchen/, `${output}\n${await second.journal()}`);

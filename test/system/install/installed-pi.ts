@@ -12,14 +12,8 @@ export interface InstallFiles extends MachineFiles {
   readonly secondDisk: string;
   /** Two versions of the package, the older first. */
   readonly versions: readonly [string, string];
-  /** For the installation from a clone: another Debian, two empty disks, and the web servers' files. */
-  readonly clone: {
-    readonly root: string;
-    readonly disks: readonly [string, string];
-    readonly downloads: string;
-  };
-  /** For the power cuts during updates: a package to make others from, and an empty disk. */
-  readonly updates: { readonly built: string; readonly disk: string };
+  /** For the power cuts: a package to make others from, a Debian with curl, and an empty disk. */
+  readonly updates: { readonly built: string; readonly root: string; readonly disk: string };
 }
 
 /** Several times longer than needed without KVM, for busy machines. */

@@ -21,12 +21,12 @@ const CONFIGURING = "pidof -x watercooler.postinst";
 const ROLLING_BACK = `grep -qs '^back rolled_back stopped' ${STATE}/health-check/phase`;
 
 test("power cuts during updates", { skip }, async (t) => {
-  const { updates, clone, ...files } = JSON.parse(given ?? "") as InstallFiles;
+  const { updates, ...files } = JSON.parse(given ?? "") as InstallFiles;
   const site = { built: updates.built, work: files.work };
   const releases = await Releases.start({ ...site, listensOn: "127.0.0.1", reachedAt: GATEWAY });
   t.after(() => releases.stop());
   const gateway = { [releases.port]: releases.port };
-  const pi = await InstalledPi.boot({ ...files, root: clone.root, disk: updates.disk, gateway });
+  const pi = await InstalledPi.boot({ ...files, root: updates.root, disk: updates.disk, gateway });
   t.after(() => pi.stop());
 
   let installed = "1.1";

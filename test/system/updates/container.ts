@@ -10,6 +10,13 @@ import { type BuiltPackage, Releases } from "./releases.ts";
 /** Files that scripts/containers/test-updates.mjs creates before it starts these tests. */
 interface ContainerFiles extends BuiltPackage {
   readonly root: string;
+  readonly internet: {
+    /** It has a subfolder with the files of each web server. */
+    readonly folder: string;
+    /** The Unix socket of the relay, which fetches packages from the hosts in `relayedHosts`. */
+    readonly socketPath: string;
+    readonly relayedHosts: readonly string[];
+  };
 }
 
 export interface ShellResult {
@@ -43,7 +50,7 @@ let lastHost = 10;
  * Creates the bridge, once. An installed Pi scans its subnet, so this throws unless the tests
  * have a network of their own, without any card or route.
  */
-function prepareNetwork(): void {
+export function prepareNetwork(): void {
   if (isPrepared) return;
 
   const links: { ifname: string; link_type: string }[] = JSON.parse(host("ip -json link"));
@@ -176,7 +183,8 @@ export class Container {
   async stop(): Promise<void> {
     await this.powerOff();
     this.removeCgroup();
-    host(`ip link delete ${this.id}; ip netns delete ${this.id}; umount ${this.root}`);
+    host(`ip link delete ${this.id}; ip netns delete ${this.id}
+      umount ${this.root} ${this.folder}`);
     rmSync(this.folder, { recursive: true });
   }
 
@@ -188,10 +196,12 @@ export class Container {
 
   private create(): void {
     const layers = `lowerdir=${FILES.root},upperdir=changes,workdir=work`;
-    // With "volatile", a sync in the container does not wait for the disk of this machine.
-    host(`cd ${this.folder}
+    // The changes stay in memory. That is faster, and it also works inside Docker, whose own
+    // overlay file system can't hold the changes of another one.
+    host(`mount -t tmpfs -o size=8G tmpfs ${this.folder}
+      cd ${this.folder}
       mkdir -m 755 changes work root
-      mount -t overlay -o volatile,${layers} overlay root
+      mount -t overlay -o ${layers} overlay root
       ip netns add ${this.id}
       ip link add ${this.id} type veth peer name eth0 netns ${this.id}
       ip link set ${this.id} master ${BRIDGE} up
@@ -213,7 +223,7 @@ export class Container {
       exec unshare --mount sh -c 'mount -t tmpfs tmpfs /run/systemd; exec "$@"' - systemd-nspawn \
         --boot --quiet --register=no --keep-unit --console=read-only --machine=${this.id} \
         --directory=${this.root} --network-namespace-path=/run/netns/${this.id} \
-        --resolv-conf=off --timezone=off --link-journal=no`;
+        --resolv-conf=off --timezone=off --link-journal=no --capability=CAP_NET_ADMIN`;
     mkdirSync("/run/systemd", { recursive: true });
     const env = { ...ROOT_ENV, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1", SYSTEMD_NSPAWN_LOCK: "0" };
     const nspawn = spawn("sh", ["-ec", script], { env, stdio: ["ignore", "pipe", "pipe"] });

@@ -1,35 +1,44 @@
 // The two downloads of the installer that tests can't get from the Internet: the repository, and
-// Node.js. test/system/install/internet.ts serves them to the virtual Pi.
+// Node.js. test/system/updates/internet.ts serves them to the containers.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NODE_VERSION } from "../../deploy/deb/runtime.mjs";
-import { once, tidy } from "./kernel.mjs";
-import { fakeNode } from "./packages.mjs";
+import { once, tidy } from "../virtual-pi/kernel.mjs";
+import { fakeNode } from "../virtual-pi/packages.mjs";
 
 const NODE = `node-v${NODE_VERSION}-linux-x64`;
+/** It has the same major version as the npm in the official archive. */
+const NPM = "npm@11.19.1";
 /** With this file, the installer would take a published package. */
 const PUBLISHED = "deploy/watercooler.sources";
 
 const run = (file, args, cwd) => execFileSync(file, args, { cwd, encoding: "utf8", stdio: "pipe" });
 
-/** An archive with the layout of the official one: the fake, and the npm of this machine. */
+/** Creates an archive with the layout of the official one, from the fake Node.js and npm. */
 function nodeArchive(cache) {
-  const made = once(join(cache, `archive-${NODE}`), (folder) => {
+  const made = once(join(cache, `archive-${NODE}-${NPM}`), (folder) => {
     const root = join(folder, NODE);
     cpSync(fakeNode(cache, "amd64"), root, { recursive: true });
-    const npm = join(run("npm", ["root", "--global"]).trim(), "npm");
-    cpSync(npm, join(root, "lib/node_modules/npm"), { recursive: true, dereference: true });
+
+    const npm = join(root, "lib/node_modules/npm");
+    const packed = run("npm", ["pack", "--silent", NPM], folder).trim();
+    mkdirSync(npm, { recursive: true });
+    run("tar", ["-xzf", packed, "--strip-components=1", "-C", npm], folder);
     run("ln", ["-s", "../lib/node_modules/npm/bin/npm-cli.js", "bin/npm"], root);
-    run("tar", ["-I", "xz -0", "-cf", `${NODE}.tar.xz`, NODE], folder);
+
+    run("tar", ["-I", "xz -0 -T0", "-cf", `${NODE}.tar.xz`, NODE], folder);
     rmSync(root, { recursive: true });
   });
   tidy(made, "archive-");
   return join(made, `${NODE}.tar.xz`);
 }
 
-/** Creates a folder for each web server. The repository has this tree, and pins the fake. */
+/**
+ * Creates a folder for each web server. The repository has a single commit with the files of this
+ * working tree, including uncommitted changes. Only the checksum of Node.js is different.
+ */
 export function downloads({ cache, work }) {
   const folder = join(work, "downloads");
   const archive = nodeArchive(cache);
