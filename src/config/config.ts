@@ -33,6 +33,8 @@ export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept
   readonly isInstalled: boolean;
   /** Set by `up --trust-network`: the networks that the machine is in now are the office's. */
   readonly trustsNetwork?: true;
+  /** Set by `up --scan`: someone is waiting for the hosts, so the first scan starts at once. */
+  readonly wantsQuickScan?: true;
   /** True without the installed service and without a file. The node then chooses its ports. */
   readonly isAdHoc: boolean;
   readonly acceptFrom: readonly string[];

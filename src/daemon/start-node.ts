@@ -19,7 +19,7 @@ import { ONLY } from "#mesh/tables/keys";
 import { REMOVED } from "#mesh/tables/table";
 import { accessFeature } from "#office/access/feature";
 import { networkFeature } from "#office/network/feature";
-import type { OfficeNetworks } from "#office/network/office-networks";
+import type { Network } from "#office/network/network";
 import { officeWallMs } from "#office/nodes/office-clock";
 import { settingsFeature } from "#office/settings/feature";
 import { zoneTable } from "#office/settings/tables";
@@ -48,7 +48,7 @@ export interface RunningNode {
   officeUrl(): string | undefined;
   /** The link for creating the first administrator, if this Pi made the office and has none yet. */
   setupLink(): string | undefined;
-  readonly networks: Pick<OfficeNetworks, "isListed" | "isOutside">;
+  readonly network: Network;
   /** The lines of the file for the updater: see `working-file.ts`. */
   working(): readonly string[];
   /** Whether the updater is trying this version. */
@@ -87,7 +87,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     data.value.store.close();
     return err(REMOVED);
   }
-  const { services, api, officeUrl, networks, working, isInHealthCheck, setupLink } =
+  const { services, api, officeUrl, network, working, isInHealthCheck, setupLink } =
     await createNode(config, ports, data.value, opened);
   const started: Service[] = [];
   const stop = async () => {
@@ -110,7 +110,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     meshAddresses: opened.transport.bound(),
     urls: () => api.urls(),
     officeUrl,
-    networks,
+    network,
     working,
     isInHealthCheck,
     setupLink,
@@ -201,7 +201,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     ...after,
     gate,
   ];
-  const networks = context.use(networkFeature).office;
+  const network = context.use(networkFeature);
   const working = () => workingParts(context);
   const isInHealthCheck = () =>
     context.use(updatesFeature).updates.status?.health_check?.version === ports.version;
@@ -210,7 +210,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     services,
     api,
     officeUrl: context.officeUrl,
-    networks,
+    network,
     working,
     isInHealthCheck,
     setupLink,

@@ -14,6 +14,7 @@ import { InternetFilter } from "./internet-filter.ts";
 import { MemoryLimit } from "./memory-limit.ts";
 import { checkPage } from "./page-check.ts";
 import { Reloader } from "./reloader.ts";
+import { printScanProgress } from "./scan-progress.ts";
 import { type LocalEndpoint, localEndpoint, selfCheck } from "./self-check.ts";
 import { ServiceNotifier } from "./service-notifier.ts";
 import { type Environment, systemdOf } from "./systemd.ts";
@@ -75,7 +76,7 @@ export async function runService(
   const filter = new InternetFilter(ports.clock);
   const reloader: Reloader = new Reloader(run.reload, ports.logOf, (next) => {
     filter.acceptFrom = next.acceptFrom;
-    filter.office = () => reloader.node?.networks;
+    filter.office = () => reloader.node?.network.office;
     return startNode(next, {
       ...ports,
       shortPort,
@@ -152,6 +153,9 @@ async function keepRunning(
   if (link !== undefined) run.onSetup(link);
   if (!run.onReady && !config.isInstalled && config.neighbours.scan === undefined) {
     stdout(SCAN_HINT);
+  }
+  if (!run.onReady && config.wantsQuickScan) {
+    void printScanProgress(started.value.network, stdout, signal);
   }
   service?.ready(statusText(reloader));
   for (let request = await next(); request === "reload"; request = await next()) {

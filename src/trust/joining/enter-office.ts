@@ -34,6 +34,8 @@ export const JOIN_FILE = "join-code";
  * With no network at all we wait longer, because a cable or Wi-Fi may still be connected.
  */
 const LOOK_AROUND_MS = { old: 5 * SECOND_MS, new: 45 * SECOND_MS, none: 3 * MINUTE_MS };
+/** Someone who is only trying Watercooler waits this long, which is enough for two mDNS queries. */
+const TRIAL_LOOK_AROUND_MS = 2 * SECOND_MS;
 const POLL_MS = 100;
 /** `watercooler join` gives up after this time. A new network may need 30 s to carry packets. */
 const JOIN_MS_MAX = 40 * SECOND_MS;
@@ -110,12 +112,13 @@ async function search(
   intent: Result<JoinIntent | undefined>,
   ports: EnterPorts & { hasNews(): boolean },
 ): Promise<Membership | "none" | undefined> {
-  const { mesh } = entering.config;
+  const { mesh, isInstalled, isAdHoc } = entering.config;
   const { clock, log, signal } = ports;
   const hasCode = !intent.ok || intent.value !== undefined;
   if (!hasCode && mesh.discovery === "off" && mesh.peers.length === 0) return "none";
   const seeker = new OfficeSeeker(entering, intent.ok ? intent.value : undefined, ports);
-  const watch = new NetworkWatch(clock);
+  // Only the service starts while the machine boots. Other nodes take the network as it is.
+  const watch = isInstalled ? new NetworkWatch(clock) : undefined;
   await seeker.start();
   const startedMs = clock.monotonicMs();
   let said = { text: "", ms: 0 };
@@ -123,9 +126,11 @@ async function search(
     while (!signal.aborted && !ports.hasNews() && seeker.membership === undefined) {
       seeker.poll();
       const nowMs = clock.monotonicMs();
-      const { network, sinceMs } = watch.state();
+      const { network, sinceMs } = watch?.state() ?? { network: "old", sinceMs: Infinity };
+      const patienceMs =
+        isAdHoc && !seeker.hasHints ? TRIAL_LOOK_AROUND_MS : LOOK_AROUND_MS[network];
       const isAlone = !hasCode && seeker.seen === undefined;
-      if (isAlone && Math.min(nowMs - startedMs, sinceMs) > LOOK_AROUND_MS[network]) {
+      if (isAlone && Math.min(nowMs - startedMs, sinceMs) > patienceMs) {
         const silent = otherPeers(mesh).join(", ");
         const fix = "Check the address, and make sure that the Pi at that address is running.";
         if (silent !== "")

@@ -116,6 +116,11 @@ export class OfficeSeeker {
     });
   }
 
+  /** Whether there is any address at which a Pi might be. */
+  get hasHints(): boolean {
+    return this.places.size > 0;
+  }
+
   async start(): Promise<void> {
     const add = (address: Address) => {
       if (this.places.size >= ADDRESSES_MAX || this.places.has(address)) return;

@@ -45,6 +45,7 @@ const RULES: ScanRules = {
   registered: new Set([MAC]),
   isUnreadable: false,
   awaitsContact: false,
+  isQuick: false,
   awayAfterMs: HOUR_MS / 2,
   keepMs: HOUR_MS,
 };

@@ -15,6 +15,8 @@ test("on a LAN, a Pi never joins or merges by itself, and joins with one command
   const [first, late, alone] = lan.hosts as [Host, Host, Host];
   t.after(() => lan.remove());
   for (const host of [late, alone]) host.membership = "own";
+  // Only the installed service waits for a network.
+  late.env = { WATERCOOLER_INSTALLED: "yes" };
   ip("-n", late.name, "link", "set", "eth0", "down");
   alone.plug("br1");
   for (const host of lan.hosts) host.start();

@@ -108,9 +108,10 @@ async function up(cli: Cli, options: UpOptions): Promise<number> {
   });
 }
 
-/** `--scan` means the same as `neighbours.scan: yes`. */
+/** `--scan` implies `neighbours.scan: yes`. */
 function withScan(config: Config, { scan }: UpOptions): Config {
-  return scan ? { ...config, neighbours: { ...config.neighbours, scan: "all" } } : config;
+  if (!scan) return config;
+  return { ...config, wantsQuickScan: true, neighbours: { ...config.neighbours, scan: "all" } };
 }
 
 /** Runs the demo office until Ctrl-C. Returns the exit code. */

@@ -51,6 +51,7 @@ export class HostScan implements Service {
     this.rules = {
       hash: context.hash,
       networks,
+      isQuick: context.config.wantsQuickScan === true,
       get awayAfterMs() {
         return settings().awayAfterMs;
       },
@@ -136,6 +137,11 @@ export class HostScan implements Service {
     return this.all().some(({ hosts }) => hosts.byMac.get(mac)?.isShared(nowMs));
   }
 
+  /** The subnets that this Pi is scanning, each with the progress of its first sweep. */
+  ownScans(): readonly Pick<SubnetScan, "subnet" | "progress">[] {
+    return this.all().filter(({ isScanner }) => isScanner);
+  }
+
   private all(): readonly SubnetScan[] {
     return [...this.subnets.values()];
   }
@@ -195,7 +201,7 @@ export class HostScan implements Service {
   }
 
   /** Reads the neighbour table, unless that is under way. Never rejects: health reports errors. */
-  private read(): Promise<void> {
+  read(): Promise<void> {
     this.reading ??= this.readOnce().finally(() => {
       this.reading = undefined;
     });

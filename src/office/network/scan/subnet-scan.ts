@@ -9,7 +9,7 @@ import { Coverage, membersBySubnet } from "../coverage.ts";
 import { type HostReport, reportsByMac } from "../reports.ts";
 import { PI_MACS_MAX, type SubnetRecord, subnetTable } from "../tables.ts";
 import { type ProbeBudget, Probes } from "./arp-probes.ts";
-import { Sweep } from "./arp-sweep.ts";
+import { addressCount, Sweep } from "./arp-sweep.ts";
 import { dueProbes } from "./due-probes.ts";
 import { Hints } from "./hints.ts";
 import { HostPublisher, type PublishingRules } from "./host-publisher.ts";
@@ -22,6 +22,8 @@ import { Peers, rankScanners } from "./peers.ts";
 export const STEP_MS = SECOND_MS;
 /** The limit of the first sweep is 10 addresses a second, with those that other Pis ask. */
 const PROBES_PER_STEP_MAX = 9;
+/** A quick scan covers a /24 in four steps. */
+const QUICK_PROBES_PER_STEP_MAX = 64;
 /** Pis that start together learn of each other in this time, so only one begins. */
 const SETTLE_MS = 10 * SECOND_MS;
 /** A hint adds nothing about an address with proof of this age. */
@@ -40,6 +42,11 @@ export interface ScanRules extends PublishingRules {
   readonly networks: LocalNetworks;
   /** Whether other Pis exist that this one has not had time to reach. */
   readonly awaitsContact: boolean;
+  /**
+   * Whether someone has asked for a scan and is waiting for its result. The first sweep then starts
+   * at once, runs faster, and covers the whole subnet even if that has been swept before.
+   */
+  readonly isQuick: boolean;
 }
 
 /** Finds and reports the hosts of one subnet. It sends probes only while it is this Pi's turn. */
@@ -85,7 +92,7 @@ export class SubnetScan {
     this.ownMs = context.clock.monotonicMs();
 
     const stored = subnetTable.get(context.replica, context.self, subnet);
-    this.sweep.continueFrom(stored?.sweptUpTo ?? 0);
+    if (!rules.isQuick) this.sweep.continueFrom(stored?.sweptUpTo ?? 0);
     this.peers.routerMac = stored?.routerMac;
     for (const report of this.reports()) {
       if (report.by === context.self) this.inherit(report, aheadMs);
@@ -95,6 +102,11 @@ export class SubnetScan {
   /** Whether this Pi may scan here. */
   get isAble(): boolean {
     return this.ableSinceMs !== undefined;
+  }
+
+  /** The share of the first sweep that is done, from 0 to 1. */
+  get progress(): number {
+    return this.sweep.isFirst ? this.sweep.sweptUpTo / addressCount(this.subnet) : 1;
   }
 
   /** How urgently the neighbour table is needed for the answers to probes. */
@@ -171,7 +183,8 @@ export class SubnetScan {
 
     const mayAsk = (ip: string) => !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
     const due = dueProbes([...this.hosts.byMac.values()], this.rules, nowMs, mayAsk);
-    let left = PROBES_PER_STEP_MAX;
+    let left =
+      this.rules.isQuick && sweep.isFirst ? QUICK_PROBES_PER_STEP_MAX : PROBES_PER_STEP_MAX;
     const askAll = (ips: readonly string[], budget: ProbeBudget) => {
       for (const ip of ips) {
         if (left === 0 || !probes.allows(budget, nowMs)) return;
@@ -226,13 +239,14 @@ export class SubnetScan {
   /** Whether no better Pi is in this network. Asks for one whose network is not known yet. */
   private isFirstChoice(nowMs: Millis): boolean {
     const { self, replica } = this.context;
+    const { isQuick } = this.rules;
     if (this.ableSinceMs === undefined) return false;
 
     const silent = new Set(silentNodes(replica, self, nowMs));
     const members = membersBySubnet(replica).get(this.subnet) ?? [];
     for (const peer of members) {
       // The copy outlives the removal of that Pi.
-      if (this.peers.isNear(peer)) this.sweep.continueFrom(peer.sweptUpTo);
+      if (!isQuick && this.peers.isNear(peer)) this.sweep.continueFrom(peer.sweptUpTo);
     }
 
     const living = members.filter(({ pi }) => !silent.has(pi));
@@ -242,7 +256,9 @@ export class SubnetScan {
       if (this.peers.takeTurn(peer, nowMs) && ip) this.probes.ask(ip, "free", nowMs);
       if (!this.peers.isFar(peer, nowMs)) return false;
     }
-    return this.isScanner || (nowMs - this.ableSinceMs >= SETTLE_MS && !this.rules.awaitsContact);
+
+    if (this.isScanner || isQuick) return true;
+    return nowMs - this.ableSinceMs >= SETTLE_MS && !this.rules.awaitsContact;
   }
 
   /** Continues from the later sightings of other Pis, above all of the former scanner. */
