@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { folder, PROGRAM } from "../support/cli-harness.ts";
 import { type Host, ip, Lan, lanMissing } from "../support/lan.ts";
-import { until } from "../support/until.ts";
+import { readmeCommands } from "../support/readme.ts";
+import { assertWithin, until } from "../support/until.ts";
 
 const REPOSITORY = join(PROGRAM, "../..");
 const NOBODY = 65_534;
@@ -18,12 +19,6 @@ const DEV_SERVER = `node -e 'http.createServer().listen(8080, "127.0.0.1", () =>
 const AS_USER = `
   mount --rbind "$1" "$HOME/clone" && mount --bind "$2" "$HOME/node" && cd "$HOME/clone" &&
   exec setpriv --reuid ${NOBODY} --regid ${NOBODY} --clear-groups sh -c "exec $3"`;
-
-function readmeLines(): string[] {
-  const sections = readFileSync(join(REPOSITORY, "README.md"), "utf8").split(/^## /m);
-  const section = sections.find((one) => one.startsWith("On your own computer")) ?? "";
-  return [...section.matchAll(/^ {4}([^#\n]+)/gm)].map(([, line = ""]) => line.trim());
-}
 
 /** Returns a function that types a line into a new terminal of the host. */
 function terminalsOn(context: TestContext, host: Host) {
@@ -63,21 +58,28 @@ test("the README's lines run two nodes on one computer", {
 }, async (context) => {
   const lan = new Lan([undefined, undefined, undefined]);
   context.after(() => lan.remove());
-  // A small subnet is scanned in seconds.
-  for (const host of lan.hosts) {
-    ip("-n", host.name, "-4", "addr", "flush", "dev", "eth0");
-    host.addAddress(`${host.address}/29`);
-  }
+  // This host has the last address that the scan asks for.
+  const last = lan.hosts[2] as Host;
+  ip("-n", last.name, "-4", "addr", "flush", "dev", "eth0");
+  last.addAddress("10.77.0.254/24");
 
   const [laptop, ...silent] = lan.hosts as [Host, ...Host[]];
   const type = terminalsOn(context, laptop);
-  const [up = "", add = "", upSecond = "", send = "", read = "", ...more] = readmeLines();
+  const [up = "", add = "", upSecond = "", send = "", read = "", ...more] =
+    readmeCommands("On your own computer");
   assert.deepEqual(more, []);
 
   const devServer = type(DEV_SERVER);
   await devServer.prints(/^up/);
   const first = type(up);
-  await first.prints(/Dashboard of .*:8081\//);
+  await first.prints(/Dashboard of .*: http:\/\/10\.77\.0\.1:8081\//);
+
+  const startedMs = performance.now();
+  await first.prints(/Scanning 10\.77\.0\.0\/24: \d\d%.*Found 3 hosts:.*10\.77\.0\.254 /s);
+  assertWithin(performance.now() - startedMs, 10_000);
+
+  const token = await type("node bin/watercooler.js token create TV --role view").output;
+  assert.match(token, /http:\/\/10\.77\.0\.1:8081\/#token=/);
 
   const added = await type(add).output;
   const joinLine = upSecond.replace("CODE", /--join (\S+)/.exec(added)?.[1] ?? "CODE");
@@ -109,4 +111,26 @@ test("the README's lines run two nodes on one computer", {
   await second.end("SIGINT");
   assert.match(await type(read).output, /Can't reach a Pi at .*:8082/);
   await type(joinLine).prints(/Dashboard of node2: .*:8082\//);
+
+  // A node that is started again repeats its scan, and can then leave the office.
+  await type(up).prints(/Scanning .*: \d\d%.*Found 3 hosts/s);
+  const status = () => type(read.replace("rooms", "status")).output;
+  await until("the nodes are connected", async () => /2 of 2 Pis online/.test(await status()));
+
+  const readme = readFileSync(join(REPOSITORY, "README.md"), "utf8");
+  const [, leave = ""] = /`(node \S+ pi remove[^`]*)`/.exec(readme) ?? [];
+  assert.match(await type(leave).output, /^Permanently removed/);
+  await until("the second node is alone", async () => /^1 Pi online/m.test(await status()));
+});
+
+test("a node in a terminal doesn't wait for a network", { skip: lanMissing() }, async (context) => {
+  const lan = new Lan([undefined]);
+  context.after(() => lan.remove());
+  const laptop = lan.hosts[0] as Host;
+  ip("-n", laptop.name, "link", "del", "eth0");
+
+  const [up = ""] = readmeCommands("On your own computer");
+  const terminal = terminalsOn(context, laptop)(up);
+  await terminal.prints(/Dashboard of .*isn't scanning/s);
+  assert.doesNotMatch(await terminal.end("SIGINT"), /Waiting for a network/);
 });

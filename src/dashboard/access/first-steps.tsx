@@ -12,7 +12,7 @@ import { AddPi } from "./join-codes.tsx";
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
-  const url = lastingUrl(location.origin, office.self.office_url);
+  const url = lastingUrl(location.origin, office.self);
   const steps = [
     { title: tCommon("addPi"), isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
     {

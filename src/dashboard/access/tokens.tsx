@@ -169,7 +169,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
 function Secret({ office, created }: Props & { readonly created: NewTokenDocument }) {
   const t = useTexts("access");
   const { role, token } = created;
-  const shareLink = `${lastingUrl(location.origin, office.self.office_url)}/#token=${token}`;
+  const shareLink = `${lastingUrl(location.origin, office.self)}/#token=${token}`;
   return (
     <>
       <p>{t("shownOnce")}</p>

@@ -250,7 +250,7 @@ function PushCommand({ office, device }: Props) {
   const t = useTexts("devices");
   const tAccess = useTexts("access");
   const [secret, setSecret] = useState("");
-  const origin = lastingUrl(location.origin, office.self.office_url);
+  const origin = lastingUrl(location.origin, office.self);
   const create = async () => {
     const token = { name: device.name, role: "push" };
     const result = await send<{ token: string }>("POST", "/v1/tokens", token);

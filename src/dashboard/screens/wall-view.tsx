@@ -66,7 +66,7 @@ export function WallView({ office, connection }: ScreenProps) {
   const longestName = Math.max(...rooms.map(({ room }) => roomName(room).length));
   const names = peopleIn(office);
   const unknown = unknownPeopleText(office, t);
-  const pageHost = new URL(lastingUrl(location.origin, office.self.office_url)).host;
+  const pageHost = new URL(lastingUrl(location.origin, office.self)).host;
   const tiles = isPaged ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
   const isNight = useNight(rooms);

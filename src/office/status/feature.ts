@@ -82,7 +82,7 @@ export class NodeInfo {
   }
 
   view(): schemas.SelfDocument {
-    const { self, version, clock, addresses, officeUrl, use } = this.context;
+    const { self, version, clock, addresses, urls, officeUrl, use } = this.context;
     const { name, room } = use(nodesFeature).naming;
     const { language = null, temperature_unit } = use(settingsFeature).now.office;
     return {
@@ -93,6 +93,7 @@ export class NodeInfo {
       started: instant(this.startedWallMs),
       uptime_s: seconds(clock.monotonicMs() - this.startedMs),
       addresses: addresses(),
+      url: urls()[0],
       office_url: officeUrl() ?? null,
       language,
       temperature_unit,

@@ -27,6 +27,10 @@ export const selfSchema = v.object({
   started: time,
   uptime_s: v.number(),
   addresses: list(v.string()),
+  url: described(
+    v.optional(v.string()),
+    "The address of this Pi's own dashboard. It is omitted if the Pi has no address.",
+  ),
   office_url: described(
     v.nullable(v.string()),
     "A dashboard address that keeps working while any Pi in the office is running, or null if " +

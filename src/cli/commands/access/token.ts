@@ -77,13 +77,13 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
   const { role, floor, building, expires } = options;
   const expires_at = expires === "never" ? null : await expiryAfter(cli, expires);
   // This comes first, so that no later request can fail and lose the only copy of the secret.
-  const { office_url } = await cli.api.get("/v1/node", selfSchema);
+  const pi = await cli.api.get("/v1/node", selfSchema);
   const room = options.room && (await typedRoom(cli, options.room));
   const body = { name, role, room, floor, building, expires_at };
   const created = await cli.api.post("/v1/tokens", body, newTokenSchema);
 
   const isForDashboard = role === "view" || role === "use";
-  const link = `${lastingUrl(cli.api.base, office_url)}/#token=${created.token}`;
+  const link = `${lastingUrl(cli.api.base, pi)}/#token=${created.token}`;
   const expiry = expires_at === null ? "never expires" : `expires on ${localTime(expires_at)}`;
   const paragraphs = [
     `Created the API token "${name}" with the role ${role}. It ${expiry}.\n` +

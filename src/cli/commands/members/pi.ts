@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { Option } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { type NodeId, shortId } from "#base/id";
@@ -48,8 +49,14 @@ export const commands = {
       .action(run(add));
     action("remove", "permanently remove a Pi, or revoke a join code", "old-pi")
       .argument(
-        "<pi>",
+        "[pi]",
         `the Pi's name or ID (with --code, an ID from "watercooler pi list --codes")`,
+      )
+      .addOption(
+        new Option(
+          "--self",
+          "remove the Pi that handles this command, such as your laptop",
+        ).conflicts("code"),
       )
       .option("--code", "revoke a join code, without affecting the Pis that have already used it")
       .option(...LOST)
@@ -152,9 +159,21 @@ function ownComputerText({ homedir }: Cli, code: string): string {
 
 async function remove(
   cli: Cli,
-  wanted: string,
-  options: RemoveOptions & { readonly code?: true },
+  given: string | undefined,
+  options: RemoveOptions & { readonly code?: true; readonly self?: true },
 ): Promise<void> {
+  if (given === undefined && !options.self) {
+    throw new ExitError(
+      EXIT.usage,
+      "Name the Pi or join code to remove, or use --self. " +
+        'To see all Pis, run "watercooler pi list".',
+    );
+  }
+  if (given !== undefined && options.self) {
+    throw new ExitError(EXIT.usage, "Use either the name of a Pi or --self, not both.");
+  }
+
+  const wanted = given ?? (await cli.api.get("/v1/node", selfSchema)).id;
   if (options.code) return revokeCode(cli, wanted);
 
   const pi = await find(cli, await membersOf(cli), wanted);

@@ -1,10 +1,20 @@
+import type { SelfDocument } from "../schemas.ts";
+
 /** An IP address, a name in `.local`, or one without a domain. */
 const ONE_MACHINE = /^(?:[\d.]+|\[.*\]|[^.]+|.*\.local)$/;
+const LOOPBACK = /^(?:127\.[\d.]+|\[::1\]|localhost)$/;
 
 /**
- * The URL for links that people keep: the office's, which any Pi answers, instead of that of one
- * Pi. Other names stay, because they may lead to a proxy for people outside the office.
+ * Returns the origin for links that people keep or open on another device. That is the office's
+ * address if it has one, because any Pi answers there. Otherwise, a loopback address is replaced
+ * with the Pi's address on the network. Domain names are kept, because they may lead to a proxy for
+ * people outside the office.
+ *
+ * @param origin - The origin at which the caller has reached the Pi.
  */
-export function lastingUrl(url: string, officeUrl: string | null | undefined): string {
-  return officeUrl && ONE_MACHINE.test(new URL(url).hostname) ? officeUrl : url;
+export function lastingUrl(origin: string, pi: Pick<SelfDocument, "office_url" | "url">): string {
+  const { hostname } = new URL(origin);
+  if (pi.office_url && ONE_MACHINE.test(hostname)) return pi.office_url;
+  if (pi.url && LOOPBACK.test(hostname)) return pi.url;
+  return origin;
 }
