@@ -6,8 +6,9 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import type { TargetDocument } from "#office/rooms/schemas";
 import type { SettingsDocument } from "#office/settings/schemas";
 import type { SelfDocument } from "#office/status/schemas";
-import { card, screenshot } from "../dashboard/chromium.ts";
+import { card, screenshot, toggleAccountMenu } from "../dashboard/chromium.ts";
 import { removePi } from "../dashboard/remove-pi.ts";
+import { signedIn } from "../dashboard/sign-in.ts";
 import { GuideOffice, guideOfficeMissing, NORA, OFFICE_URL } from "../support/guide-office.ts";
 import { type Host, ip } from "../support/lan.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
@@ -205,22 +206,28 @@ const LOOT = `(async () => JSON.stringify({
   databases: await indexedDB.databases(),
 }))()`;
 
-test("a false page at the office's name finds no password, and no session of another tab", {
+test("all tabs sign in and out together, and the browser never stores the password", {
   skip,
 }, async () => {
   const profile = await office.newProfile();
+  const earlier = await office.open("/", profile);
   const tab = await office.open("/", profile);
+  const answer = tab.page.waitForResponse("**/v1/sessions");
   await tab.signIn();
-  await tab.page.evaluate("localStorage.bait = 'found'");
-  await profile.route(`${OFFICE_URL}/`, (route) => route.fulfill({ body: "<p>False" }));
+  const later = await office.open("/", profile);
+  await signedIn(earlier.page);
+  await signedIn(later.page);
 
-  const newTab = await profile.newPage();
-  await newTab.goto(OFFICE_URL);
-  await newTab.getByText("False").waitFor();
-  const loot = String(await newTab.evaluate(LOOT));
-  assert.match(loot, /"bait":"found".*"databases":\[\]/);
-  assert.doesNotMatch(loot, /wcs_/);
+  const { created_at, expires_at } = await (await answer).json();
+  assert.equal(Math.round((Date.parse(expires_at) - Date.parse(created_at)) / 3_600_000), 12);
   assert.ok(!String(await tab.page.evaluate(LOOT)).includes(NORA.password));
+
+  await toggleAccountMenu(later.page);
+  await later.page.getByRole("button", { name: "Sign out" }).click();
+  for (const { page } of [earlier, tab]) {
+    await page.locator("header .account b").waitFor({ state: "detached" });
+    assert.doesNotMatch(String(await page.evaluate(LOOT)), /wcs_/);
+  }
   await profile.close();
 });
 

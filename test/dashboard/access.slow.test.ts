@@ -153,7 +153,6 @@ test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, a
   await signedIn(page);
   const settings = () => first?.get<SettingsDocument>("/v1/settings");
   await until("the other Pi has it", async () => /20min/.test(JSON.stringify(await settings())));
-  assert.doesNotMatch(await page.evaluate("JSON.stringify(localStorage)"), /wcs_/);
   await page.close();
 });
 
@@ -251,7 +250,7 @@ test("a share link works in its room, and only a working one replaces it", { ski
   await card(rui, "Hall").getByText("Set target").waitFor();
   assert.equal(rui.url(), urlOf());
 
-  const session = JSON.parse(await nora.evaluate('sessionStorage["watercooler.session"]'));
+  const session = JSON.parse(await nora.evaluate('localStorage["watercooler.session"]'));
   const admin = await first?.createToken();
   for (const token of ["x", "wct_unknown", admin?.token, session.token]) {
     await rui.goto(`${urlOf()}#token=${token}`);
@@ -292,6 +291,6 @@ test("a join code can be revoked, and signing out ends the session", { skip }, a
     "no session is open",
     async () => (await first?.text("/v1/sessions"))?.trim() === "[]",
   );
-  assert.doesNotMatch(await nora.evaluate("JSON.stringify(sessionStorage)"), /wcs_/);
+  assert.doesNotMatch(await nora.evaluate("JSON.stringify(localStorage)"), /wcs_/);
   assert.deepEqual(problems, []);
 });

@@ -42,7 +42,7 @@ export async function openSignedIn(page: Page, url: string, { token }: { readonl
   assert.ok(reply);
   const { office } = (await reply.json()) as AccessDocument;
   const session = JSON.stringify(JSON.stringify({ token, office }));
-  await page.evaluate(`sessionStorage.setItem("watercooler.session", ${session})`);
+  await page.evaluate(`localStorage.setItem("watercooler.session", ${session})`);
 
   await page.goto(url);
   await signedIn(page);

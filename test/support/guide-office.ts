@@ -46,7 +46,7 @@ export class Tab {
     return this.office.pis.find((pi) => pi.number === Number(number)) ?? assert.fail(footer);
   }
 
-  /** Signs Nora in. She stays signed in for as long as the tab is open. */
+  /** Signs Nora in, in all tabs of this browser profile. */
   signIn(): Promise<void> {
     return signIn(this.page, NORA.name, NORA.password);
   }

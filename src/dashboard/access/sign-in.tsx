@@ -40,8 +40,8 @@ function SignInForm({ office }: { readonly office: string }) {
   useEffect(() => void fetchDocument<DemoDocument>("/v1/demo").then(setDemo), []);
 
   const submit = async ({ username = "", password = "", stay }: Fields) => {
-    const area = stay === undefined ? "sessionStorage" : "localStorage";
-    const result = await signIn(office, { name: username.trim(), password }, area);
+    const session = { office, staysSignedIn: stay !== undefined };
+    const result = await signIn(session, { name: username.trim(), password });
     if (result.ok) close();
     return explained(result, { 401: t("wrongPassword"), 429: t("tooManyAttempts") });
   };
@@ -51,7 +51,7 @@ function SignInForm({ office }: { readonly office: string }) {
       <p class="muted">{demo === undefined ? t("signInHelp") : t("demoHelp")}</p>
       <NameField name={demo?.administrator.name} />
       <CurrentPassword label={t("password")} given={demo?.administrator.password} />
-      {/* Over HTTP, any machine that takes the office's name could read the stored session. */}
+      {/* Over HTTP, a fake dashboard could steal the session, so it has to be short. */}
       {location.protocol === "https:" && (
         <label class="tick">
           <input type="checkbox" name="stay" /> {t("staySignedIn")}

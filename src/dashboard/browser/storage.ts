@@ -1,5 +1,5 @@
 /** `sessionStorage` belongs to one tab and survives a reload. `localStorage` lasts for good. */
-export type StorageArea = "localStorage" | "sessionStorage";
+type StorageArea = "localStorage" | "sessionStorage";
 
 /** The value that this browser has stored under a key. Undefined or null if there is none. */
 export function readStored(key: string, area: StorageArea = "localStorage"): unknown {

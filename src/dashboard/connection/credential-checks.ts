@@ -3,7 +3,7 @@
 import type { AccessDocument } from "#office/access/schemas";
 import { Shared } from "../browser/shared.ts";
 import { readStored, store } from "../browser/storage.ts";
-import { areaOf, keepCredential, refused, type StoredToken, signInRequest } from "./credential.ts";
+import { keepCredential, refused, type StoredToken, signInRequest } from "./credential.ts";
 import { documentOf, fetchIfTrusted } from "./requests.ts";
 import { ACCESS_PATH, askedOrigin, officeAt } from "./serving-pi.ts";
 
@@ -72,10 +72,10 @@ async function retry(old: StoredToken): Promise<void> {
 
 function accept(working: StoredToken, role: AccessDocument["you"]["role"]): void {
   if (working.kind === "session") {
-    keepCredential(working, areaOf(working) ?? "sessionStorage");
+    keepCredential(working);
     signInRequest.set(undefined);
   } else if (role === "view" || role === "use") {
-    keepCredential(working, "localStorage");
+    keepCredential(working);
   } else {
     refused.set(refused.value.filter((one) => one !== working));
     hasUnsuitableLink.set(true);

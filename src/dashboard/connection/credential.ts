@@ -1,7 +1,7 @@
 // The session or API token that this page sends with its requests, and where the browser keeps it.
 
 import { Shared } from "../browser/shared.ts";
-import { readStored, type StorageArea, store } from "../browser/storage.ts";
+import { readStored, store } from "../browser/storage.ts";
 
 /** An administrator's session, or the API token of a share link. */
 export interface StoredToken {
@@ -9,9 +9,9 @@ export interface StoredToken {
   readonly token: string;
   /** The id of the office that it belongs to. */
   readonly office: string;
+  /** Whether the user chose to stay signed in for 30 days instead of 12 hours. */
+  readonly staysSignedIn?: boolean;
 }
-
-const AREAS = ["sessionStorage", "localStorage"] as const;
 
 const kept = { session: readCredential("session"), token: readCredential("token") };
 
@@ -24,6 +24,15 @@ refused.listen(chooseCredential);
 
 /** The open sign-in dialog. With a setup code, it creates the first administrator. */
 export const signInRequest = new Shared<{ readonly setupCode?: string } | undefined>(undefined);
+
+// The browser sends this event to the other tabs, so that they sign in and out together.
+window.addEventListener("storage", ({ key }) => {
+  if (key !== storageKey("session")) return;
+
+  kept.session = readCredential("session");
+  refused.set(refused.value.filter(({ kind }) => kind !== "session"));
+  if (isSignedIn()) signInRequest.set(undefined);
+});
 
 export function isSignedIn(): boolean {
   return credential.value?.kind === "session";
@@ -42,17 +51,16 @@ export function askToSignIn(): Promise<void> {
 }
 
 /** Stores a credential that a Pi has accepted, in place of the former one of its kind. */
-export function keepCredential(accepted: StoredToken, area: StorageArea): void {
+export function keepCredential(accepted: StoredToken): void {
   const { kind } = accepted;
-  for (const one of AREAS) store(storageKey(kind), one === area ? accepted : undefined, one);
+  store(storageKey(kind), accepted);
   kept[kind] = accepted;
   refused.set(refused.value.filter((one) => one.kind !== kind));
 }
 
 /** Deletes a credential from this browser. A newer one that another tab has stored stays. */
 export function forgetCredential(old: StoredToken): void {
-  const area = areaOf(old);
-  if (area !== undefined) store(storageKey(old.kind), undefined, area);
+  if (readCredential(old.kind)?.token === old.token) store(storageKey(old.kind), undefined);
   if (kept[old.kind] === old) kept[old.kind] = undefined;
   refused.set(refused.value.filter((one) => one !== old));
 }
@@ -62,22 +70,15 @@ export function noteRefusal(old: StoredToken): void {
   if (credential.value === old) refused.set([...refused.value, old]);
 }
 
-/** Where a credential is stored. Undefined if it isn't. */
-export function areaOf({ kind, token }: StoredToken): StorageArea | undefined {
-  return AREAS.find((area) => Object(readStored(storageKey(kind), area)).token === token);
-}
-
 function chooseCredential(): void {
   const next = [kept.session, kept.token].find((one) => one && !refused.value.includes(one));
   if (next !== credential.value) credential.set(next);
 }
 
 function readCredential(kind: StoredToken["kind"]): StoredToken | undefined {
-  for (const area of AREAS) {
-    const { token, office } = Object(readStored(storageKey(kind), area));
-    if (typeof token === "string" && typeof office === "string") return { kind, token, office };
-  }
-  return undefined;
+  const { token, office, staysSignedIn } = Object(readStored(storageKey(kind)));
+  if (typeof token !== "string" || typeof office !== "string") return undefined;
+  return { kind, token, office, staysSignedIn: staysSignedIn === true };
 }
 
 function storageKey(kind: StoredToken["kind"]): string {

@@ -1,8 +1,7 @@
 // Starts and ends an administrator's session.
 
 import type { NewSessionDocument } from "#office/access/schemas";
-import type { StorageArea } from "../browser/storage.ts";
-import { areaOf, credential, forgetCredential, keepCredential } from "./credential.ts";
+import { credential, forgetCredential, keepCredential, type StoredToken } from "./credential.ts";
 import {
   fetchIfTrusted,
   NO_ANSWER,
@@ -23,16 +22,19 @@ interface Account {
   readonly password: string;
 }
 
-/** Signs in to the office with this id. A session in `localStorage` lasts 30 days. */
-export function signIn(office: string, account: Account, area: StorageArea): Promise<WriteResult> {
-  const body = { ...account, stay_signed_in: area === "localStorage" };
-  return startSession(office, "/v1/sessions", { body }, area);
+/** The part of a session that is known before the Pi has issued its token. */
+type SessionRequest = Pick<StoredToken, "office" | "staysSignedIn">;
+
+/** Signs in to an office, in all tabs of this browser. */
+export function signIn(wanted: SessionRequest, account: Account): Promise<WriteResult> {
+  const body = { ...account, stay_signed_in: wanted.staysSignedIn };
+  return startSession(wanted, "/v1/sessions", { body });
 }
 
 /** Creates the first administrator and signs in. Only the Pi in the setup link knows the code. */
 export function setUp(office: string, account: Account, code: string): Promise<WriteResult> {
   const request = { body: { ...account, code }, origin: location.origin };
-  return startSession(office, "/v1/setup", request, "sessionStorage");
+  return startSession({ office }, "/v1/setup", request);
 }
 
 /** Changes the user's own password. That ends the session, so it signs in again. */
@@ -48,7 +50,7 @@ export function changeOwnPassword(
     if (!changed.ok) return changed;
 
     // If this fails, the password has still changed, and the page says that the session has ended.
-    await signIn(session.office, { name, password }, areaOf(session) ?? "sessionStorage");
+    await signIn(session, { name, password });
     return changed;
   });
 }
@@ -69,14 +71,15 @@ export async function signOut(): Promise<void> {
 }
 
 async function startSession(
-  office: string,
+  { office, staysSignedIn = false }: SessionRequest,
   path: string,
   options: RequestOptions,
-  area: StorageArea,
 ): Promise<WriteResult> {
   const request = { ...options, method: "POST", signal: timeLimit() } as const;
   const result = await resultOf<NewSessionDocument>(fetchIfTrusted({ office }, path, request));
-  if (result.ok) keepCredential({ kind: "session", token: result.document.token, office }, area);
+  if (result.ok) {
+    keepCredential({ kind: "session", token: result.document.token, office, staysSignedIn });
+  }
   return result;
 }
 
