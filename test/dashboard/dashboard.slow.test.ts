@@ -28,8 +28,8 @@ import { serveDashboard, serveKitchen, serveSixRooms, startOffice } from "./serv
 import { browser } from "./shared-browser.ts";
 import { openPage, staticDir } from "./six-rooms.ts";
 
-/** Without the views that are loaded on demand. */
-const FIRST_LOAD_BYTES_MAX = 120_000;
+/** The budget in docs/internals/dashboard.md. Views that are loaded on demand don't count. */
+const FIRST_LOAD_BYTES_MAX = 200_000;
 
 test("the page shows rooms, nodes and connections, and loads nothing from other hosts", {
   skip,
