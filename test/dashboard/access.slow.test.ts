@@ -125,7 +125,18 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
   await done("Add a sensor");
 
   await first?.send("PUT", "/v1/people/Nora/devices/3c:22:fb:00:00:01");
+  await done("Register your phone");
+
+  await steps.getByText("Check your working hours").click();
+  await steps.getByText("Set up notifications").click();
+  await screenshot(nora, "first-steps");
+  await button(nora, "Keep these hours").click();
+  await done("Check your working hours");
+
+  const hook = { to: "webhook", url: "http://127.0.0.1:1/" };
+  await first?.send("PATCH", "/v1/settings", { notifications: { hook } });
   await steps.waitFor({ state: "detached" });
+  await first?.send("PATCH", "/v1/settings", { notifications: { hook: null } });
 });
 
 test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, async () => {

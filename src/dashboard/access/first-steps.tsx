@@ -1,18 +1,40 @@
 import "./first-steps.css";
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
+import { mappingOf } from "#base/settings/values";
+import type { SettingsDocument } from "#office/settings/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
+import { settingsHref } from "../browser/route.ts";
+import { readStored, store } from "../browser/storage.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { usePolled } from "../connection/use-polled.ts";
 import { showsFirstSteps } from "../connection/user.ts";
 import { QrCode } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { AddPi } from "./join-codes.tsx";
 
+const SETTINGS_POLL_MS = 10_000;
+/** Keeping the default hours changes no setting, so the browser remembers that choice. */
+const DEFAULT_HOURS_STORAGE = "watercooler.default-hours";
+
 /** The steps for the first administrator of a new office. The office's own data ticks them off. */
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const url = lastingUrl(location.origin, office.self);
+  const [settings] = usePolled<SettingsDocument | undefined>(
+    "/v1/settings",
+    SETTINGS_POLL_MS,
+    undefined,
+  );
+  const { week, notifications } = settings?.values ?? {};
+
+  const [keepsHours, setKeepsHours] = useState(readStored(DEFAULT_HOURS_STORAGE) === true);
+  const keepHours = () => {
+    store(DEFAULT_HOURS_STORAGE, true);
+    setKeepsHours(true);
+  };
+
   const steps = [
     { title: tCommon("addPi"), isDone: office.nodes.size > 1, content: <AddPi office={office} /> },
     {
@@ -21,6 +43,29 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
       content: (
         <p>
           {t("addSensorHelp")} <a href="#/devices">{tCommon("showConnected")}</a>
+        </p>
+      ),
+    },
+    {
+      title: t("checkHours"),
+      isDone: keepsHours || week !== undefined,
+      content: (
+        <>
+          <p>
+            {t("checkHoursHelp")} <a href={settingsHref("hours", "week")}>{t("changeHours")}</a>
+          </p>
+          {!keepsHours && week === undefined && (
+            <SmallButton onClick={keepHours}>{t("keepHours")}</SmallButton>
+          )}
+        </>
+      ),
+    },
+    {
+      title: t("setUpNotifications"),
+      isDone: Object.values(mappingOf(notifications)).some(receivesAlerts),
+      content: (
+        <p>
+          {t("notificationsHelp")} <a href={settingsHref("alerts")}>{t("chooseDestination")}</a>
         </p>
       ),
     },
@@ -57,4 +102,10 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
       ))}
     </section>
   );
+}
+
+/** Every type of destination receives alerts, unless its `events` leave them out. */
+function receivesAlerts(destination: unknown): boolean {
+  const { events } = mappingOf(destination);
+  return !Array.isArray(events) || events.includes("alerts");
 }
