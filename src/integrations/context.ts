@@ -58,5 +58,7 @@ export interface Integration extends Service {
   id(): string | undefined;
   /** Whether this node can't reach the system now, so that another node should. */
   isFailing(): boolean;
+  /** Whether this node is connected to the system, or its last request succeeded. */
+  isConnected(): boolean;
   state(): IntegrationDocument;
 }

@@ -51,12 +51,15 @@ export function requestedPauseMs(seconds: unknown): Millis | undefined {
 export class Attempts {
   /** The number of failures in a row. */
   failures = 0;
+  /** Whether the last attempt succeeded. It is false before the first attempt. */
+  hasSucceeded = false;
   private last: { readonly failure: Failure; readonly atMs: Millis } | undefined;
   private failingSinceMs: Millis = 0;
 
   constructor(private readonly clock: Clock) {}
 
   succeed(): void {
+    this.hasSucceeded = true;
     this.last = undefined;
     this.failures = 0;
   }
@@ -67,6 +70,7 @@ export class Attempts {
   }
 
   fail(failure: Failure): void {
+    this.hasSucceeded = false;
     if (this.failures === 0) this.failingSinceMs = this.clock.monotonicMs();
     const isShared = failure.outcome === "refused" && failure.isSameForAllPis;
     this.failures = isShared ? 0 : this.failures + 1;

@@ -16,5 +16,12 @@ export const integrationSchema = v.object({
   system: v.picklist(["chat", "notifications", "mqtt", "influx"]),
   name: v.string(),
   detail: v.string(),
+  connections: v.pipe(
+    v.optional(v.array(v.object({ pi: v.string(), error: v.nullable(v.string()) }))),
+    v.description(
+      "The Pis that have tried to connect to this system. `error` is null for a Pi that is " +
+        "connected. The field is omitted for notification destinations.",
+    ),
+  ),
 });
 export type IntegrationDocument = v.InferOutput<typeof integrationSchema>;

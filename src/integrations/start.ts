@@ -7,6 +7,7 @@ import { replyTo } from "./chat/reply.ts";
 import type { ChatService } from "./chat/service.ts";
 import type { Integration, IntegrationContext } from "./context.ts";
 import { type Notifier, type Sender, textOf } from "./notifier.ts";
+import { describeIntegration, findOwnOutcome } from "./outcomes.ts";
 
 const PUBLISH_MS = SECOND_MS;
 
@@ -50,6 +51,7 @@ export async function startIntegrations(
       configured: [...new Set([...configured, ...idsOf(integrations), ...chatIds(chats)])],
       failing: [...new Set([...failing, ...idsOf(unreachable), ...chatIds(refused)])],
       fresh: announcer.isFresh() ? 1 : undefined,
+      outcomes: integrations.flatMap((integration) => findOwnOutcome(integration, context) ?? []),
     });
   };
   publishSystems();
@@ -59,7 +61,10 @@ export async function startIntegrations(
   return {
     test: (at) => announcer.test(at),
     faults: () => [...integrations, announcer].flatMap((service) => service.faults?.() ?? []),
-    states: () => [...integrations.map((one) => one.state()), ...announcer.states()],
+    states: () => [
+      ...integrations.map((integration) => describeIntegration(integration, context)),
+      ...announcer.states(),
+    ],
     stop: async () => {
       answerer.stop();
       await Promise.all(integrations.map((integration) => integration.stop?.()));

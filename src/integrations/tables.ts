@@ -1,4 +1,4 @@
-import { many, optional, record, text, uint } from "#base/bytes/tlv";
+import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { singleKey, textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 
@@ -9,6 +9,16 @@ const SYSTEMS_MAX = 64;
 const ID_LENGTH_MAX = 64;
 const idKey = textKey((id) => /^[0-9a-f]{8,64}$/.test(id));
 
+export const FAILURE_BYTES_MAX = 300;
+const OUTCOMES_MAX = 8;
+
+/** The outcome of a Pi's last attempt to connect to a system. It has no failure if it worked. */
+const outcomeRecord = record({
+  id: text(1, ID_LENGTH_MAX),
+  failure: optional(text(2, FAILURE_BYTES_MAX)),
+});
+export type OutcomeRecord = Parameters<typeof outcomeRecord.encode>[0];
+
 /** The ids of the external systems that a Pi has configured, and of those it can't reach. */
 export const systemsTable = singleWriterTable({
   name: "systems",
@@ -18,6 +28,7 @@ export const systemsTable = singleWriterTable({
     failing: many(text(2, ID_LENGTH_MAX), SYSTEMS_MAX),
     /** It has only just begun to time the problems. */
     fresh: optional(uint(3, 1)),
+    outcomes: many(nested(4, outcomeRecord), OUTCOMES_MAX),
   }),
 });
 

@@ -30,6 +30,10 @@ export class FakeService implements ChatService {
     return this.isSignedIn ? "b".repeat(32) : undefined;
   }
 
+  isConnected(): boolean {
+    return !this.isFailing();
+  }
+
   isFailing(): boolean {
     return false;
   }

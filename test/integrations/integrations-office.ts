@@ -53,8 +53,9 @@ export class IntegrationsOffice {
   }
 
   async connected(): Promise<void> {
-    const isConnected = ({ detail }: IntegrationDocument) =>
-      detail.startsWith("connected as watercooler");
+    const isConnected = ({ detail, connections = [] }: IntegrationDocument) =>
+      detail.startsWith("connected as watercooler") &&
+      connections.some(({ error }) => error === null);
     await until("all nodes are connected to both chats", async () => {
       const all = await Promise.all(
         this.living.map((node) => node.get<IntegrationDocument[]>("/v1/integrations")),

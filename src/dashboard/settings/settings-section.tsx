@@ -2,17 +2,22 @@ import { useRef } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { mappingOf, type Values, withValue } from "#base/settings/values";
 import { sectionOf } from "#office/settings/shared/settings-pages";
+import { may, useUser } from "../connection/user.ts";
 import { useForm } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Fields, List, Mistake } from "../forms/settings-form.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Rules } from "../rules/rules.tsx";
+import { ConnectionStatus } from "./connection-status.tsx";
 import { WeekSettings } from "./week-settings.tsx";
 
 const VISITOR_ROLES = ["use", "view", "none"] as const;
 
 /** Most offices use these. The others are folded until they are set. */
 const USUAL = ["week", "rules", "notifications", "access.visitors"];
+
+/** The sections for systems that the Pis stay connected to. */
+const CONNECTED = ["mqtt", "chat", "influx"];
 
 interface Props {
   /** One of `SETTINGS_SECTIONS`. */
@@ -39,6 +44,8 @@ export function Section({ section, isWanted, schema: all, values, change }: Prop
   isOpen.current ||= isWanted || isWrong;
   const { title, help } = texts.field(section, whole.description);
   const schema = { ...whole, properties: Object.fromEntries(own) };
+  const isAdministrator = may(useUser(), "administer");
+  const hasStatus = isAdministrator && CONNECTED.includes(section) && Object.keys(value).length > 0;
   return (
     <details class="panel" open={isOpen.current}>
       <summary>
@@ -46,6 +53,7 @@ export function Section({ section, isWanted, schema: all, values, change }: Prop
         <span class="muted">{optionalText(texts.t, "sectionHelps", section) ?? help}</span>
         <Icon name="unfold" />
       </summary>
+      {hasStatus && <ConnectionStatus system={section} />}
       {section === name && <Mistake path={name} />}
       <Content
         section={section}

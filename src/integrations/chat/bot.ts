@@ -50,6 +50,10 @@ export abstract class ChatBot implements ChatService {
   abstract post(post: Post): Promise<Delivery>;
   protected abstract open(): Promise<ChatSession | Failure>;
 
+  isConnected(): boolean {
+    return this.standing.type === "connected";
+  }
+
   isFailing(): boolean {
     return this.standing.type !== "connected";
   }

@@ -155,6 +155,10 @@ export class Bridge implements Integration {
     await this.disconnect();
   }
 
+  isConnected(): boolean {
+    return this.active?.connectedMs !== undefined;
+  }
+
   isFailing(): boolean {
     return this.attempts.isFailing();
   }

@@ -79,6 +79,10 @@ export class Pusher implements Integration {
     await atMost(this.context.timers, STOP_MS_MAX, this.send());
   }
 
+  isConnected(): boolean {
+    return this.newPoints !== undefined && this.attempts.hasSucceeded;
+  }
+
   isFailing(): boolean {
     return this.attempts.isFailing();
   }

@@ -1,0 +1,37 @@
+import { diagnosisIn } from "#base/problems/diagnoses";
+import type { IntegrationDocument } from "#integrations/schemas";
+import { usePolled } from "../connection/use-polled.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+
+const POLL_MS = 2_000;
+
+/** Shows whether the Pis are connected to the saved systems of one section of the settings. */
+export function ConnectionStatus({ system }: { readonly system: string }) {
+  const [integrations] = usePolled<readonly IntegrationDocument[]>("/v1/integrations", POLL_MS, []);
+  return (
+    <div class="connection-status" aria-live="polite">
+      {integrations
+        .filter((integration) => integration.system === system)
+        .map((integration) => (
+          <StatusLine key={integration.name} {...integration} />
+        ))}
+    </div>
+  );
+}
+
+function StatusLine({ name, connections = [] }: IntegrationDocument) {
+  const t = useTexts("settings");
+  const { language } = useLocale().settings;
+
+  const connected = connections.filter(({ error }) => error === null).map(({ pi }) => pi);
+  if (connected.length > 0) {
+    const pis = connected.sort().join(", ");
+    return <p class="tone-good">{t("connection.connected", { name, pis })}</p>;
+  }
+
+  const error = connections[0]?.error;
+  if (!error) return <p class="muted">{t("connection.connecting", { name })}</p>;
+
+  const reason = diagnosisIn(language, error);
+  return <p class="tone-warning">{t("connection.failed", { name, reason })}</p>;
+}
