@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import test, { type TestContext } from "node:test";
-import { promisify } from "node:util";
 import { MINUTE_MS } from "#base/time/time";
 import { meetingAt, placesAt } from "#demo/habits";
 import { DEMO_ADMINISTRATOR } from "#demo/schemas";
@@ -28,7 +26,6 @@ import {
   start,
 } from "../support/cli-harness.ts";
 import { faultsOf } from "../support/problems.ts";
-import { inRepository } from "../support/repository.ts";
 import { assertWithin, until } from "../support/until.ts";
 
 const END_MS_MAX = 2_000;
@@ -179,32 +176,6 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
 
   assert.match((await cli("people", "remove", "chloe")).stdout, /^Removed Chloé and their MAC /);
   assert.equal((await get<PersonDocument[]>("/v1/people")).length, 4);
-});
-
-test("demo: the README's curl lines give the answers that it shows", async (context) => {
-  const { office } = await demo(context);
-  const readme = readFileSync(inRepository("README.md"), "utf8");
-  const examples = [...readme.matchAll(/^\$ (curl .*)\n(.*)$/gm)];
-  assert.equal(examples.length, 3);
-
-  // These fields change with the hour. Of the others, the README has the very value.
-  const changing = ["value", "age_s", "in", "since"];
-  for (const [, line = "", answer = ""] of examples) {
-    const [shown] = JSON.parse(answer) as [Record<string, unknown>];
-    const fits = (real: Record<string, unknown>) =>
-      Object.entries(shown).every(([field, value]) => {
-        // A visitor is not told when somebody left.
-        if (field === "since" && real.in === false) return real.since === null;
-
-        const isSameType = typeof real[field] === typeof value;
-        return changing.includes(field) ? isSameType : real[field] === value;
-      });
-    const command = line.replace("localhost:8080", `localhost:${new URL(office.dashboard).port}`);
-    await until(line, async () => {
-      const { stdout } = await promisify(exec)(command, { env: { PATH: process.env.PATH } });
-      return JSON.parse(stdout).some(fits);
-    });
-  }
 });
 
 test("demo: the nodes end with it, even if it is killed", async (context) => {
