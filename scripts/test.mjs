@@ -13,7 +13,7 @@
 // for a whole suite. See testing/schedule.mjs.
 import { appendFileSync, readdirSync } from "node:fs";
 import { runJob } from "./testing/run-job.mjs";
-import { jobsOf, schedule } from "./testing/schedule.mjs";
+import { jobsOf, schedule, TOUR } from "./testing/schedule.mjs";
 
 /** These suites run one file at a time. */
 const SEPARATE = [
@@ -110,7 +110,8 @@ async function run(job) {
   const outcome = hasFailed ? `${results.failed.length} failed` : `${results.passed} passed`;
   console.log(`${count} ${hasFailed ? "✖" : "✔"} ${job.name}: ${outcome}`);
 
-  const shown = lines.filter((line) => isVerbose || (hasFailed && !/^ *✔/.test(line)));
+  const showsOutput = hasFailed || job.name === TOUR;
+  const shown = lines.filter((line) => isVerbose || (showsOutput && !/^ *✔/.test(line)));
   if (shown.length > 0) console.log(shown.join("\n"));
 }
 

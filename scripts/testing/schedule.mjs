@@ -6,11 +6,14 @@ import { availableParallelism } from "node:os";
 import { dirname } from "node:path";
 
 const AT_ONCE = Number(process.env.TESTS_AT_ONCE ?? Math.min(availableParallelism() + 2, 8));
+/** The name of the mission test's job. Its steps are printed even when it passes. */
+export const TOUR = "a tour of a real mesh (test/mission.test.ts)";
 /**
  * Loading the program takes longer than most quick tests, so they share these processes. A file
- * belongs to the first group that matches. The groups take about the same time.
+ * belongs to the first group that matches. The large groups take about the same time.
  */
 const QUICK_GROUPS = {
+  [TOUR]: /^test\/mission\./,
   "quick tests of devices, control and the API":
     /^test\/(api|office\/(devices|control|thermostats|rooms))\//,
   "quick tests of other features": /^test\/(office|integrations|mcp)\//,

@@ -10,6 +10,7 @@ import { fetchAsRoot, OLIVIA, Root, type TokenHolder, type TokenRequest } from "
 import { HttpError, type Method, requestChanges } from "./change-requests.ts";
 import { type Ended, PACKAGE_HINTS, PROGRAM, run } from "./cli-harness.ts";
 import { type DeviceLists, devicesOf } from "./devices.ts";
+import { LOOPBACK_INTERFACE } from "./loopback.ts";
 import { until } from "./until.ts";
 
 /** The time limit for an answer on a busy machine. */
@@ -26,6 +27,8 @@ export interface NodePlan {
   readonly meshPort: number;
   /** The mesh ports of its peers. */
   readonly peerPorts: readonly number[];
+  /** With "mdns", the node isn't told its peers, and has to find them on loopback. */
+  readonly discovery?: "peers" | "mdns";
   readonly sensors: readonly object[];
   /** A command that starts the Node.js process. */
   readonly prefix?: readonly string[];
@@ -110,7 +113,7 @@ export class NodeProcess {
 
   /** Writes its configuration, so that commands can use it before the node starts. */
   prepare(): string {
-    const { name, data, office, meshPort, peerPorts } = this.plan;
+    const { name, data, office, meshPort, peerPorts, discovery = "peers" } = this.plan;
     const {
       sensors = this.plan.sensors,
       actuators = [],
@@ -119,16 +122,16 @@ export class NodeProcess {
     const isNew = JSON.stringify([sensors, actuators]) !== this.addedDevices;
     this.newDevices = isNew ? { sensors, actuators } : undefined;
     const config = `${data}.yaml`;
+    const waysToPeers = {
+      peers: { peers: peerPorts.map((port) => `127.0.0.1:${port}`), discovery: "off" },
+      mdns: { interfaces: [LOOPBACK_INTERFACE] },
+    };
     const document = {
       node: { name },
       data,
-      mesh: {
-        listen: `127.0.0.1:${meshPort}`,
-        peers: peerPorts.map((port) => `127.0.0.1:${port}`),
-        discovery: "off",
-      },
+      mesh: { listen: `127.0.0.1:${meshPort}`, ...waysToPeers[discovery] },
       api: { listen: "127.0.0.1:0" },
-      neighbours: { read: false },
+      neighbours: { read: false, ...(discovery === "mdns" && waysToPeers.mdns) },
       ...more,
     };
     writeFileSync(config, JSON.stringify(document));
