@@ -13,7 +13,12 @@ import {
   type OutgoingPacket,
   PacketBudget,
 } from "#mesh/discovery/mdns-socket";
-import { type AdvertisedNode, advertisedNodesIn, instanceOf, recordsOf } from "#mesh/discovery/records";
+import {
+  type AdvertisedNode,
+  advertisedNodesIn,
+  instanceOf,
+  recordsOf,
+} from "#mesh/discovery/records";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
 const TAG = "00112233aabbccdd";
