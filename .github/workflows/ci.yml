@@ -13,6 +13,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [check, slow, quick, oldest, newest, install]
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The tests need Debian's packages, and root's rights for network namespaces and loop devices.
@@ -29,4 +33,4 @@ jobs:
           go-version: stable
           cache: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.stage }}
