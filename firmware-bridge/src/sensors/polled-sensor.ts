@@ -54,8 +54,8 @@ const RETRY_MS_MAX = MINUTE_MS;
 const RETRY_JITTER_SHARE = 0.1;
 /** How long a chip may answer without a new value, on top of its interval. */
 const EMPTY_MS_MAX = 2 * MINUTE_MS;
-/** How long `stop` waits for a running measurement. */
-const STOP_MS_MAX = SECOND_MS;
+/** How long `stop` waits for a running measurement, and then for the driver to close. */
+const STOP_MS_MAX = SECOND_MS / 2;
 
 /** Reads a driver at an interval. After a failure it retries with growing pauses. */
 export class PolledSensor implements Sensor {
@@ -91,8 +91,12 @@ export class PolledSensor implements Sensor {
     this.emit = undefined;
     this.cancelTimer?.();
     this.watch.stop();
-    const closed = Promise.resolve(this.measuring).then(() => this.driver.close?.());
-    await withDeadline(this.deps.timers, STOP_MS_MAX, closed, () => "hangs").catch(() => {});
+
+    // Close the driver even if it is still measuring. Later, its successor may be using the chip.
+    const waitFor = (work: Promise<void> = Promise.resolve()) =>
+      withDeadline(this.deps.timers, STOP_MS_MAX, work, () => "hangs").catch(() => {});
+    await waitFor(this.measuring);
+    await waitFor(this.driver.close?.());
   }
 
   private async measure(): Promise<void> {

@@ -81,6 +81,20 @@ test("a disconnected chip stops responding, and its driver sets it up again late
   }
 });
 
+test("an SCD4x keeps measuring if its driver is replaced during a measurement", async () => {
+  const { fixture, board } = createBoard();
+  const access = { bus: board.hardware.i2c(1), timers: fixture.timers };
+  const open = () => fixture.sensor(new Scd4xDriver({ i2cBus: 1, address: 0x62 }, access), 5_000);
+  const former = open();
+  await fixture.pass(1_000);
+  await fixture.finish(former.sensor.stop());
+
+  const { readings } = open();
+  await fixture.pass(12_000);
+
+  assert.equal(readings.filter(({ kind }) => kind === "co2").length, 2);
+});
+
 test("a board follows its file, and a mistake in the file is named", async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-board-"));
   context.after(() => rmSync(folder, { recursive: true }));

@@ -45,6 +45,7 @@ interface Scd4xConfig extends I2cPlace {
 /** Sensirion SCD40 and SCD41: CO2, and the temperature and humidity at the chip. */
 export class Scd4xDriver implements PolledDriver {
   private state: "unknown" | "measuring" = "unknown";
+  private isClosed = false;
   private hasCo2 = true;
   /** The air pressure that the chip knows, in hPa. */
   private pressure: number | undefined;
@@ -86,7 +87,10 @@ export class Scd4xDriver implements PolledDriver {
   }
 
   async close(): Promise<void> {
-    if (this.state === "measuring") await this.write(STOP).catch(() => {});
+    this.isClosed = true;
+    if (this.state !== "measuring") return;
+
+    await this.access.bus.write(this.config.address, STOP).catch(() => {});
   }
 
   private async setUp(): Promise<void> {
@@ -137,7 +141,10 @@ export class Scd4xDriver implements PolledDriver {
     return wordsOf(await this.access.bus.read(this.config.address, bytes));
   }
 
-  private write(bytes: Uint8Array): Promise<void> {
+  private async write(bytes: Uint8Array): Promise<void> {
+    // This ends a measurement that is still waiting for the chip. The error is never shown.
+    if (this.isClosed) throw new Error("closed");
+
     return this.access.bus.write(this.config.address, bytes);
   }
 }
