@@ -140,7 +140,11 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
     {
       key: "pi",
       title: t("columns.pi"),
-      cell: (row) => <span class="muted unbroken">{piOf(row)}</span>,
+      cell: (row) => (
+        <span class="muted device-pi">
+          <span class="unbroken">{piOf(row)}</span> {row.device.where && <DeviceWiring {...row} />}
+        </span>
+      ),
       sortValue: piOf,
     },
   ];
@@ -160,7 +164,14 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
         return problems.length > 0 && <ProblemNotes problems={problems} />;
       }}
       searchText={(row) =>
-        [row.device.name, row.device.platform, roomOf(row), piOf(row), statusText(row)].join(" ")
+        [
+          row.device.name,
+          row.device.platform,
+          row.device.where,
+          roomOf(row),
+          piOf(row),
+          statusText(row),
+        ].join(" ")
       }
       searchLabel={t("filter")}
       empty={<EmptyState icon="devices" title={t("noDevices")} />}
@@ -177,6 +188,17 @@ function LatestValue({ office, row }: { office: LiveOffice; row: DeviceRow }) {
   const parts = [actuator && actuatorLabel(actuator, locale.t), valuesText(fresh, locale)];
   const text = parts.filter(Boolean).join(" · ");
   return text === "" ? <span class="muted">{t("noValues")}</span> : <span>{text}</span>;
+}
+
+/** The address or pins of a wired device, with a label if they belong to an emulated board. */
+export function DeviceWiring({ device, readings }: Pick<DeviceRow, "device" | "readings">) {
+  const t = useTexts("common");
+  return (
+    <span class="unbroken">
+      {device.where}{" "}
+      {readings.some(({ simulated }) => simulated) && <span class="tag">{t("simulated")}</span>}
+    </span>
+  );
 }
 
 type Condition = Pick<DeviceRow, "device" | "problems">;

@@ -9,7 +9,7 @@ import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
-import { batteryLevel, DeviceState, piName, signalText } from "./device-list.tsx";
+import { batteryLevel, DeviceState, DeviceWiring, piName, signalText } from "./device-list.tsx";
 import { channelTitle, DeviceActions, DeviceMenu } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
 import { SubjectPage } from "./subject-page.tsx";
@@ -53,6 +53,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
     [t("servedBy"), !device.heard_by && <a href={piHref(pi)}>{piName(pi, office)}</a>],
     [t("heardBy"), hearing],
     [t("columns.type"), optionalText(t, "platforms", device.platform) ?? device.platform],
+    [t("columns.wiring"), device.where && <DeviceWiring device={device} readings={own} />],
     [t("columns.battery"), batteryLevel(device)],
     [
       t("columns.signal"),

@@ -1,5 +1,6 @@
 // The 40-pin header. It is the same on every Pi that can run Watercooler.
 
+import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import type { DeviceConfig } from "#firmware-bridge/catalogue";
 import type { PinDocument } from "./schemas.ts";
 
@@ -39,6 +40,17 @@ export function linesOf({ config }: DeviceConfig): readonly (readonly [string, n
 /** The GPIO chip of a device, if that is not the one behind the header. */
 export function otherChip({ config }: DeviceConfig): string | undefined {
   return "chip" in config && !config.chip?.startsWith("pinctrl-") ? config.chip : undefined;
+}
+
+/** Returns a text such as "i2c-1 0x76" or "GPIO17", if the device uses I2C or GPIO pins. */
+export function describeWiring(device: DeviceConfig): string | undefined {
+  const { config } = device;
+  if ("i2cBus" in config) return `i2c-${config.i2cBus} ${hexOf(config.address)}`;
+
+  const pins = linesOf(device).map(([, line]) => `GPIO${line}`);
+  if (pins.length === 0) return undefined;
+
+  return [otherChip(device), pins.join(", ")].filter(Boolean).join(" ");
 }
 
 /** Why a device's pins are allowed, but a bad choice. */

@@ -24,6 +24,11 @@ export const deviceSchema = v.object({
   room: v.string(),
   pi: described(nodeId, "The Pi that the device is wired to, or that normally controls it."),
   served_by: described(v.nullable(nodeId), "The Pi that is currently handling the device, if any."),
+  where: optionalField(
+    v.string(),
+    "The I2C bus and address of a wired device, such as `i2c-1 0x76`, or its pins, such as " +
+      "`GPIO17`.",
+  ),
   adopted: described(
     v.boolean(),
     "Whether someone added the device. This is false for a device that a Pi detected and " +

@@ -23,7 +23,7 @@ import {
   officeDevices,
   reportingPis,
 } from "./devices.ts";
-import { pinWarning } from "./pins.ts";
+import { describeWiring, pinWarning } from "./pins.ts";
 import type { DeviceDocument } from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
 import { isBatteryLow } from "./shared/battery.ts";
@@ -46,6 +46,7 @@ export function deviceDocuments(
   return states.map(({ device, room, server, failure, found, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
     const warning = pinWarning(device);
+    const where = describeWiring(device);
     const health = failure === undefined ? "ok" : "failing";
     return {
       id,
@@ -55,6 +56,7 @@ export function deviceDocuments(
       room,
       pi,
       served_by: server ?? null,
+      ...(where !== undefined && { where }),
       adopted: isAdopted,
       state: server === undefined ? "offline" : health,
       has_password: passwordTable.get(replica, id) !== undefined,
