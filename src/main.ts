@@ -100,7 +100,10 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   const { runService } = await import("#daemon/service/run-service");
   const hardware = await openEmulatedBoard(config);
   const channel = DemoChannel.open();
-  const demo = channel && (await import("#demo/pi-options")).piOptions(channel, config, clock);
+  const demo =
+    channel &&
+    hardware &&
+    (await import("#demo/pi-options")).piOptions(channel, config, clock, hardware);
   // SIGHUP means that the terminal was closed, or, for a service without one, to reload.
   const canReload = demo === undefined && !hasTerminal();
   return runService(demo?.config ?? config, run, {

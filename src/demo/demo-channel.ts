@@ -11,6 +11,8 @@ export type DemoRequest =
   | "poll"
   | "partition"
   | "heal"
+  | { readonly isWireConnected: boolean }
+  | { readonly hasAddedBme280: boolean }
   | { readonly half: number; readonly targetC: number }
   | { readonly pi: string; readonly isPluggedIn: boolean };
 

@@ -22,7 +22,7 @@ import { HEATER } from "./offices/small.ts";
 import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
 import { PiProcess } from "./pi-process.ts";
-import { addAdministrator, addDevices, furnish, sendReadings } from "./play-office.ts";
+import { addAdministrator, addDevices, furnish, nameChips, sendReadings } from "./play-office.ts";
 import { parseCorrection } from "./recording/corrections.ts";
 import { explanationText } from "./recording/explanation-text.ts";
 import type { Explanation } from "./recording/interpret.ts";
@@ -31,6 +31,7 @@ import { loadRecording, type Recording } from "./recording/recording.ts";
 import type { DateOrder } from "./recording/times.ts";
 import { DEMO_ADMINISTRATOR } from "./schemas.ts";
 import { Switchboard } from "./switchboard.ts";
+import { Wiring } from "./wiring.ts";
 
 const MESH_PORT = 17_946;
 /** How many ports to try. */
@@ -113,6 +114,7 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
       const socket = rootSocket(pi.dataDir, apiPort);
       nodes.push(new PiProcess({ ...pi, api, socket, program, config, network, stderr }));
     }
+    const switchboard = new Switchboard(nodes, ended.signal);
     await serveOfficeAddress(port, nodes, ended.signal);
     const show = (message: string) => options.onReady ?? ports.stdout(`Notification: ${message}\n`);
     const begun = recording
@@ -121,7 +123,7 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     const isReady = begun.then(() => untilOneOffice(nodes, ended.signal));
     await unlessAborted(isReady, ports.signal);
     if (ports.signal.aborted) return 0;
-    new Switchboard(nodes, ended.signal).start();
+    switchboard.open();
     printReady(options, ports, { folder, port }, nodes);
     await unlessAborted(allEnded(nodes, ports), ports.signal);
     return 0;
@@ -156,6 +158,8 @@ interface PreparedPi {
   readonly id: NodeId;
   readonly name: string;
   readonly dataDir: string;
+  /** The path of the file that describes its emulated board. */
+  readonly board: string;
   readonly rooms: readonly DemoRoom[];
 }
 
@@ -173,8 +177,13 @@ async function preparePis(
     // The name is short, because the path of a socket file can only have about 100 characters.
     const dataDir = join(folder, `pi-${at + 1}`);
     const identity = enrol(dataDir, officeKey, [name], at);
-    const rooms = keys.map((key, turn) => new DemoRoom(day, key, at + turn * count));
-    return { id: identity.id, identity, dataDir, name, rooms };
+    const wiring = new Wiring(identity.id, join(folder, `${name}.board.json`));
+    const rooms = keys.map((key, turn) => {
+      // Wires only reach the room that the Pi is in, and a recording has its own sensors.
+      const isWired = turn === 0 && recording === undefined;
+      return new DemoRoom(day, key, at + turn * count, isWired ? wiring : undefined);
+    });
+    return { id: identity.id, identity, dataDir, board: wiring.path, name, rooms };
   });
   // Without certificates, the nodes create their own.
   const minted = mintCertificates(pis, builtFile("mint-certificate.js")).catch(() => {});
@@ -193,7 +202,9 @@ async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPort
   const { office } = day;
   const warn = ({ message }: Error) => stderr(`warn  ${message}\n`);
   const begun = nodes.map(async (node, at) => {
+    for (const room of node.rooms) room.wiring?.expose(room.measure(Date.now()));
     await node.plugIn();
+    await nameChips(node, ended);
     await addDevices(node);
     await sendReadings(node, office.readingMs, ended);
     if (at > 0) return;

@@ -1,5 +1,5 @@
-// Demo: lets the page unplug Pis and partition the network. Only the Pis of `watercooler demo` have
-// it.
+// Demo: lets the page unplug Pis, pull a sensor's wire and partition the network. Only the Pis of
+// `watercooler demo` have it.
 //
 // A Pi passes each request on to the demo process that started it. It scans a simulated
 // network, and hears simulated Bluetooth sensors instead of real devices.
@@ -10,11 +10,15 @@ import { textParameter } from "#feature/fields";
 import { liveList } from "#feature/live-list";
 import type { Operation } from "#feature/operation";
 import { operation } from "#feature/operation";
+import { CHIP_ADDRESSES } from "#firmware-bridge/emulated/description";
+import { devicesFeature } from "#office/devices/feature";
+import type { Devices } from "#office/devices/served-devices";
 import { targetBody } from "#office/rooms/schemas";
 import type { DemoChannel } from "./demo-channel.ts";
 import * as schemas from "./schemas.ts";
 
 const STATE = { 200: "The current state of the demo." };
+const NOT_READY = { 503: "The demo is starting or stopping." };
 
 const operations: readonly Operation<DemoChannel>[] = [
   operation({
@@ -33,7 +37,7 @@ const operations: readonly Operation<DemoChannel>[] = [
           : "Reconnect the two halves of the demo's network",
       needs: "view",
       returns: schemas.demoSchema,
-      answers: { 202: "The change will take effect within a few seconds." },
+      answers: { 202: "The change will take effect within a few seconds.", ...NOT_READY },
       run: (_, demo: DemoChannel) => demo.ask(change),
     }),
   ),
@@ -48,6 +52,7 @@ const operations: readonly Operation<DemoChannel>[] = [
       ...STATE,
       409: "No Pi is running in this half of the network.",
       422: "The Pi rejected the target.",
+      ...NOT_READY,
     },
     run: ({ params, body }, demo) =>
       demo.ask({ half: Number(params.half), targetC: Number(body.value) }),
@@ -65,10 +70,37 @@ const operations: readonly Operation<DemoChannel>[] = [
         "received the request.",
       404: "The demo has no Pi with this name.",
       409: "The last running Pi can't be unplugged.",
+      ...NOT_READY,
     },
     run: ({ params, body }, demo) => demo.ask({ pi: params.name, isPluggedIn: body.plugged_in }),
   }),
+  operation({
+    at: "PUT /v1/demo/wire",
+    summary: "Unplug or plug in the wire of one of the demo's sensors",
+    needs: "view",
+    body: schemas.demoWireBody,
+    returns: schemas.demoSchema,
+    answers: { ...STATE, 409: "A recording has no wired sensors.", ...NOT_READY },
+    run: ({ body }, demo) => demo.ask({ isWireConnected: body.connected }),
+  }),
 ];
+
+/** A visitor who adds a BME280 can't wire it to a simulated Pi, so the demo does that for them. */
+function wireAddedBme280(demo: DemoChannel, devices: Devices): void {
+  let wasAdded: boolean | undefined;
+  devices.onChange(() => {
+    const hasAddedBme280 = devices
+      .served()
+      .some(
+        ({ config }) => config.platform === "bme280" && config.address === CHIP_ADDRESSES.bme280,
+      );
+    if (hasAddedBme280 === wasAdded) return;
+
+    wasAdded = hasAddedBme280;
+    // The demo only refuses this while it is stopping.
+    demo.ask({ hasAddedBme280 }).catch(() => {});
+  });
+}
 
 /** Without a channel, the feature only describes its part of the API. */
 export function demoFeature(demo?: DemoChannel): Feature<DemoChannel> {
@@ -85,8 +117,11 @@ export function demoFeature(demo?: DemoChannel): Feature<DemoChannel> {
         keyOf: ({ file }) => file,
       }),
     ],
-    create({ transport }) {
-      demo?.listen(transport);
+    create({ transport, use }) {
+      if (demo === undefined) return undefined;
+
+      demo.listen(transport);
+      wireAddedBme280(demo, use(devicesFeature));
       return demo;
     },
   };

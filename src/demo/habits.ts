@@ -15,19 +15,22 @@ export interface Person {
   readonly breakRoom?: string;
   /** People on a shift are never late, and stay at their desks. */
   readonly isOnShift?: true;
+  /** This person is in the office when the demo starts, whatever the time is. */
+  readonly worksOvertime?: true;
 }
 
 export const PEOPLE: readonly Person[] = [
   {
     name: "Ana",
     desk: "open-space",
+    worksOvertime: true,
     stays: [
       ["1234", 8.25, 17.5],
       ["5", 8.25, 15],
     ],
   },
   { name: "Ben", desk: "open-space", stays: [["1234", 9, 18.5]] },
-  { name: "Chloé", desk: "lab", stays: [["12345", 8.25, 17.5]] },
+  { name: "Chloé", desk: "lab", worksOvertime: true, stays: [["12345", 8.25, 17.5]] },
   {
     name: "Diego",
     desk: "reception",

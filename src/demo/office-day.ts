@@ -2,15 +2,18 @@ import { SeededRandom } from "#base/random";
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
-import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { SimulatedRoom } from "#firmware-bridge/sensors/simulated-office";
 import { hourOf, isAtWork, placesAt } from "./habits.ts";
 import { ORDINARY_AIR, type RoomPlan } from "./offices/plan.ts";
 import { SMALL_OFFICE } from "./offices/small.ts";
+import type { Wiring } from "./wiring.ts";
 
 /** People come, go and change rooms at full minutes. */
 const STEP_MS = MINUTE_MS;
 const AIRING_MS = { before: HOUR_MS, after: 10 * MINUTE_MS };
+/** Overtime begins early enough for the lab to have warmed up when the demo starts. */
+const OVERTIME_MS = { before: 2 * HOUR_MS, after: 4 * HOUR_MS };
 
 /** A time in which a person was in the office. Without `untilMs`, she still is. */
 interface Stay {
@@ -35,24 +38,38 @@ export class OfficeDay {
   places(wallMs: Millis): readonly (string | undefined)[] {
     const atMs = wallMs - (wallMs % STEP_MS);
     if (this.latest.atMs !== atMs) {
-      this.latest = { atMs, places: placesAt(new Date(wallMs), this.office) };
+      const usual = placesAt(new Date(atMs), this.office);
+      const places = usual.map((place, person) => place ?? this.overtimeDesk(person, atMs));
+      this.latest = { atMs, places };
     }
     return this.latest.places;
   }
 
   /** The doors are open around the start, so that the demo never begins with a stuffy room. */
   areDoorsOpen(wallMs: Millis): boolean {
-    return wallMs >= this.startMs - AIRING_MS.before && wallMs < this.startMs + AIRING_MS.after;
+    return this.isAroundStart(wallMs, AIRING_MS);
   }
 
   /** The latest stay of a person that began before `wallMs`. */
   lastStay(person: number, wallMs: Millis): Stay {
-    const isIn = (atMs: Millis) => isAtWork(this.office, person, new Date(atMs));
+    const isIn = (atMs: Millis) =>
+      isAtWork(this.office, person, new Date(atMs)) ||
+      this.overtimeDesk(person, atMs) !== undefined;
     const seenMs = firstMinuteWithout((atMs) => !isIn(atMs), wallMs, -STEP_MS);
     return {
       sinceMs: firstMinuteWithout(isIn, seenMs, -STEP_MS) + STEP_MS,
       untilMs: isIn(wallMs) ? undefined : seenMs,
     };
+  }
+
+  /** The room where a person works overtime at this time, if they do. */
+  private overtimeDesk(person: number, wallMs: Millis): string | undefined {
+    const { desk, worksOvertime } = this.office.people[person] ?? {};
+    return worksOvertime && this.isAroundStart(wallMs, OVERTIME_MS) ? desk : undefined;
+  }
+
+  private isAroundStart(wallMs: Millis, span: { before: Millis; after: Millis }): boolean {
+    return wallMs >= this.startMs - span.before && wallMs < this.startMs + span.after;
   }
 }
 
@@ -68,12 +85,17 @@ const SENSORS: Partial<Record<Kind, string>> = {
   motion: "motion",
   sound: "noise",
   count: "door",
+  contact: "door",
   energy: "plug",
 };
-const sensorOf = (kind: Kind) => SENSORS[kind] ?? "climate";
+export const sensorOf = (kind: Kind) => SENSORS[kind] ?? "climate";
 
 /** The coffee machine takes this much on standby, and this much more for each person. */
 const PLUG_KW = { standby: 0.03, person: 0.15 };
+/** The air pressure rises and falls with the weather. */
+const WEATHER = { meanHpa: 1_014, swingHpa: 8, periodMs: 5 * DAY_MS };
+
+type DemoKind = RoomPlan["kinds"][number] | "pressure" | "contact";
 
 export interface DemoReading {
   /** The id of its device. */
@@ -84,25 +106,30 @@ export interface DemoReading {
 
 export class DemoRoom {
   readonly plan: RoomPlan;
+  /** The id of the device that measures each kind. */
+  readonly sensors: ReadonlyMap<DemoKind, string>;
   /** The last measured temperature, in °C. */
   temperature = Number.NaN;
   private readonly air: SimulatedRoom;
   private atMs: Millis | undefined;
   private energyKwh = 0;
 
+  /** In a room without `wiring`, all readings are pushed to the Pi's API. */
   constructor(
     readonly day: OfficeDay,
     readonly name: string,
     seed: number,
+    readonly wiring?: Wiring,
   ) {
     const planned = day.office.rooms.find(({ key }) => key === name);
     this.plan = planned ?? { ...ORDINARY_AIR, key: name, name: nameOfRoomKey(name) };
     this.air = new SimulatedRoom(new SeededRandom(seed), this.plan);
-  }
 
-  /** Such as "climate" and "motion". */
-  get sensors(): readonly string[] {
-    return [...new Set(this.plan.kinds.map(sensorOf))];
+    const kinds: DemoKind[] = [...this.plan.kinds];
+    if (wiring) kinds.push("pressure");
+    if (wiring && this.plan.hasDoorContact) kinds.push("contact");
+    const idOf = (kind: Kind) => wiring?.chipIdOf(kind) ?? `${name}-${sensorOf(kind)}`;
+    this.sensors = new Map(kinds.map((kind) => [kind, idOf(kind)]));
   }
 
   /**
@@ -118,14 +145,17 @@ export class DemoRoom {
     this.energyKwh += ((PLUG_KW.standby + people * PLUG_KW.person) * spanMs) / HOUR_MS;
     this.atMs = wallMs;
     const hour = hourOf(new Date(wallMs));
-    const measured = (kind: RoomPlan["kinds"][number]) => {
+    const measured = (kind: DemoKind) => {
+      if (kind === "pressure") return pressureAt(wallMs);
+      // The door is open while someone is in the room. A closed contact has the value 1.
+      if (kind === "contact") return Number(people === 0);
       if (kind === "count") return people;
       if (kind === "energy") return this.energyKwh;
       if (kind === "motion") return Math.sign(people);
       return this.air.measure(kind, hour);
     };
-    const readings = this.plan.kinds.map((kind) => ({
-      sensor: `${this.name}-${sensorOf(kind)}`,
+    const readings = [...this.sensors].map(([kind, sensor]) => ({
+      sensor,
       kind,
       value: measured(kind),
     }));
@@ -133,4 +163,8 @@ export class DemoRoom {
     this.temperature = readings.find(({ kind }) => kind === "temperature")?.value ?? Number.NaN;
     return readings;
   }
+}
+
+function pressureAt(wallMs: Millis): number {
+  return WEATHER.meanHpa + WEATHER.swingHpa * Math.sin((2 * Math.PI * wallMs) / WEATHER.periodMs);
 }

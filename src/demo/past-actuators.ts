@@ -37,7 +37,8 @@ export class PastActuator {
   /** Switches by the room's readings. Returns the readings that a Pi records of the actuator. */
   follow(date: Date, readings: readonly DemoReading[]): readonly DemoReading[] {
     if (this.actuator === undefined) return [];
-    const { id: sensor, kind, comfort = 0 } = this.actuator;
+    const { id: sensor, kind, formerComfort } = this.actuator;
+    const comfort = formerComfort ?? this.actuator.comfort ?? 0;
     const measured = (wanted: string) => readings.find((one) => one.kind === wanted)?.value ?? 0;
 
     if (kind === "ventilation") {

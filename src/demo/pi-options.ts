@@ -1,8 +1,7 @@
 import { type Clock, DAY_MS } from "#base/time/time";
-import { systemTimers } from "#base/time/timers";
 import type { Config } from "#config/config";
 import type { RunPorts } from "#daemon/start-node";
-import { createHardware } from "#firmware-bridge/buses/hardware";
+import type { Hardware } from "#firmware-bridge/buses/hardware";
 import type { DemoChannel } from "./demo-channel.ts";
 import { demoFeature } from "./feature.ts";
 import { DemoNetworks, rememberHosts, VISITOR } from "./network.ts";
@@ -11,13 +10,13 @@ import { demoRadio } from "./radio.ts";
 import { demoParameters } from "./small-views.ts";
 
 /** The configuration and the ports with which the daemon runs as a Pi of the demo. */
-export function piOptions(demo: DemoChannel, config: Config, clock: Clock) {
+export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board: Hardware) {
   const { network } = demo;
   const ports = {
     parameters: demoParameters(network.piCount),
     isCutOff: (peer) => demo.away.includes(peer),
     hardware: {
-      ...createHardware(systemTimers),
+      ...board,
       bluetooth: demoRadio(config.node.room, network),
       networks: new DemoNetworks(network, () => clock.wallMs()),
     },

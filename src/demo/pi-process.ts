@@ -24,9 +24,10 @@ export interface PiProcessPlan {
   readonly api: string;
   /** The path of its socket file. */
   readonly socket: string;
-  /** The paths of `watercooler`, and of the Pi's configuration. */
+  /** The paths of `watercooler`, of the Pi's configuration, and of its emulated board. */
   readonly program: string;
   readonly config: string;
+  readonly board: string;
   readonly network: NetworkPlan;
   stderr(text: string): void;
 }
@@ -125,11 +126,15 @@ export class PiProcess {
   }
 
   private run(turn: number): Promise<void> {
-    const { program, config, network, name, stderr } = this.plan;
+    const { program, config, board, network, name, stderr } = this.plan;
     // If this process ends, even by a crash, the channel closes and the node stops.
     const child = spawn(process.execPath, [program, "up", "--json", "--config", config], {
       stdio: ["ignore", "pipe", "pipe", "ipc"],
-      env: { ...process.env, [DEMO_VARIABLE]: JSON.stringify(network) },
+      env: {
+        ...process.env,
+        [DEMO_VARIABLE]: JSON.stringify(network),
+        WATERCOOLER_EMULATED_BOARD: board,
+      },
     });
     this.child = child;
     sendTo(child, { away: this.away });

@@ -6,15 +6,17 @@ import type { NewSessionDocument } from "#office/access/schemas";
 import type { ActuatorDocument } from "#office/control/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { PRINTER, phonesOf, SCREEN } from "./network.ts";
-import type { DemoReading, DemoRoom } from "./office-day.ts";
+import { type DemoReading, type DemoRoom, sensorOf } from "./office-day.ts";
 import type { OfficePlan, RoomPlan } from "./offices/plan.ts";
 import { EARLY_START_MINUTES } from "./past-actuators.ts";
 import type { PiProcess } from "./pi-process.ts";
 import { DEMO_ADMINISTRATOR } from "./schemas.ts";
+import { PIN_SENSORS } from "./wiring.ts";
 
 export type PlayedPi = Pick<PiProcess, "id" | "rooms" | "get" | "send">;
 
 const READINGS_PER_REQUEST = 100;
+const SCAN = { msMax: 120 * SECOND_MS, pollMs: 100 };
 
 const SETTINGS = {
   // A visitor does not wait for the advice.
@@ -33,10 +35,38 @@ export async function addAdministrator(pi: PlayedPi): Promise<void> {
   await pi.send("POST", "/v1/administrators", DEMO_ADMINISTRATOR);
 }
 
+/**
+ * Waits until the Pi's scan has found its chips, and then names them as an administrator would.
+ * Rejects if the scan doesn't find them.
+ */
+export async function nameChips(pi: PlayedPi, signal: AbortSignal): Promise<void> {
+  const [room] = pi.rooms;
+  if (room?.wiring === undefined) return;
+
+  const { name } = room.plan;
+  const chips = [
+    ["co2", { name: `${name} SCD41`, temperature: false, humidity: false }],
+    // With this interval, the Pi reports a pulled wire sooner.
+    ["temperature", { name: `${name} BME280`, update_interval: "5s" }],
+  ] as const;
+
+  const lateMs = performance.now() + SCAN.msMax;
+  for (const [kind, settings] of chips) {
+    const path = `/v1/devices/${room.sensors.get(kind)}`;
+    while ((await pi.get(path)) === undefined) {
+      if (performance.now() > lateMs) {
+        throw new Error(`The sensor "${settings.name}" wasn't found. Start the demo again.`);
+      }
+      await delay(SCAN.pollMs, undefined, { signal });
+    }
+    await pi.send("PATCH", path, settings);
+  }
+}
+
 /** They react at once, so that visitors can try them. */
 const ACTUATOR = { platform: "simulated_switch", min_run_time: "0s", min_off_time: "0s" };
 
-/** Adds the devices in the rooms of a Pi, apart from those that need a fake. */
+/** Adds the devices in the rooms of a Pi, apart from its chips and those that need a fake. */
 export async function addDevices(pi: PlayedPi): Promise<void> {
   const devices = pi.rooms.flatMap((room) =>
     devicesIn(room).map(({ id, ...device }) => [id, { ...device, pi: pi.id, room: room.name }]),
@@ -44,10 +74,13 @@ export async function addDevices(pi: PlayedPi): Promise<void> {
   await pi.send("PUT", "/v1/office-file", { devices: Object.fromEntries(devices) });
 }
 
-function devicesIn({ day, sensors, plan: { key, name, actuator, window } }: DemoRoom) {
+function devicesIn({ day, sensors, wiring, plan: { name, actuator, window } }: DemoRoom) {
   const push = { platform: "push", update_interval: `${day.office.readingMs / SECOND_MS}s` };
-  const devices: ({ readonly id: string } & Values)[] = sensors.map((word) => {
-    return { ...push, id: `${key}-${word}`, name: `${name} ${word}` };
+  const devices: ({ readonly id: string } & Values)[] = [...sensors].flatMap(([kind, id]) => {
+    if (wiring?.chipIdOf(kind)) return [];
+
+    const settings = (wiring && PIN_SENSORS[kind]) ?? push;
+    return { ...settings, id, name: `${name} ${sensorOf(kind)}` };
   });
 
   if (actuator?.switchName) {
@@ -122,7 +155,10 @@ export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): P
   const readings = pi.rooms.flatMap((room) => {
     const running = actuators.filter((one) => one.room === room.name && one.state === "on");
     const kinds = running.map(({ kind }) => kind);
-    return room.measure(wallMs, kinds);
+    const values = room.measure(wallMs, kinds);
+
+    room.wiring?.expose(values);
+    return values.filter(({ kind }) => !room.wiring?.measures(kind));
   });
   const body = readings.flatMap((reading) => pushed(reading, inside));
   const counted = readings.find(({ kind }) => kind === "count")?.value ?? 0;

@@ -20,6 +20,12 @@ const connectionSchema = v.object({ from: nodeId, to: nodeId, is_new: v.boolean(
 
 const heaterSchema = v.object({ pi: v.string(), has_thermometer: v.boolean() });
 
+const wireSchema = v.object({
+  device: described(v.string(), "The ID of the sensor."),
+  room: v.string(),
+  connected: v.boolean(),
+});
+
 const eventSchema = v.object({
   type: word([
     "unplugged",
@@ -31,6 +37,10 @@ const eventSchema = v.object({
     "target-won",
     "heater-left",
     "heater-taken",
+    "wire-pulled",
+    "wire-connected",
+    "sensor-failed",
+    "sensor-recovered",
   ]),
   at: time,
   pi: optionalField(v.string(), "The name of the Pi that the event is about."),
@@ -69,6 +79,10 @@ export const demoSchema = v.object({
     v.nullable(heaterSchema),
     "The Pi that controls the lab's heater, and whether that Pi can reach the lab's thermometer.",
   ),
+  wire: described(
+    v.nullable(wireSchema),
+    "The BME280 whose wire you can pull. This is null if the demo is playing a recording.",
+  ),
   events: described(list(eventSchema), "The most recent events, oldest first."),
   administrator: v.object({ name: v.string(), password: v.string() }),
 });
@@ -84,6 +98,11 @@ export const recordingSchema = v.object({
   ends_at: described(time, "The time of the last reading, after shifting."),
 });
 export type RecordingDocument = v.InferOutput<typeof recordingSchema>;
+
+export const demoWireBody = v.pipe(
+  v.strictObject({ connected: v.boolean("Use true or false.") }),
+  v.examples([{ connected: false }]),
+);
 
 export const demoPowerBody = v.pipe(
   v.strictObject({ plugged_in: v.boolean("Use true or false.") }),

@@ -5,19 +5,33 @@ import { type PiProcess, runningOf } from "./pi-process.ts";
 import { DEMO_ADMINISTRATOR, type DemoDocument } from "./schemas.ts";
 import { Witness } from "./witness.ts";
 
+const STARTING = {
+  status: 503,
+  refusal: "The demo is still starting. Try again in a few seconds.",
+};
+const STOPPING = { status: 503, refusal: "The demo is stopping." };
+
 /**
- * Does what visitors ask for: unplugs Pis, partitions the network, and sets a target in one half.
+ * Does what visitors ask for: unplugs Pis, pulls a sensor's wire, partitions the network, and sets
+ * a target in one half.
  */
 export class Switchboard {
   private readonly halves: readonly (readonly PiProcess[])[];
   private readonly room: string;
   private readonly targetPath: string;
   private readonly witness = new Witness(() => (this.isPartitioned ? this.halves : [this.pis]));
+  /** The Pi whose thermometer a visitor can disconnect. */
+  private readonly wiredPi: PiProcess | undefined;
+  private isOpen = false;
   private isPartitioned = false;
   /** The halves that have set a target during this partition. */
   private readonly setters = new Set<number>();
 
-  /** It takes no more requests after `ended`, so that no Pi starts while the demo stops. */
+  /**
+   * Answers every request of the Pis from now on. It refuses changes until `open` is called,
+   * because the demo needs all Pis to set up its office, and after `ended`, so that no Pi starts
+   * while the demo stops.
+   */
   constructor(
     private readonly pis: readonly PiProcess[],
     private readonly ended: AbortSignal,
@@ -31,26 +45,37 @@ export class Switchboard {
     const rooms = pis.flatMap((pi) => pi.rooms.map(({ name }) => name));
     this.room = rooms.includes(HEATER.room) ? HEATER.room : (rooms[0] ?? "");
     this.targetPath = `/v1/targets/${this.room}/temperature`;
-  }
+    this.wiredPi = pis.find((pi) => pi.rooms[0]?.name === this.room) ?? pis[0];
 
-  /** Answers the pages of all Pis. */
-  start(): void {
-    for (const pi of this.pis) {
+    for (const pi of pis) {
       pi.onRequest = async ({ number, request }, reply) => {
-        if (!this.ended.aborted) reply({ number, answer: await this.answer(request) });
+        reply({ number, answer: await this.answer(request, pi) });
       };
     }
+  }
+
+  /** Accepts changes from now on. */
+  open(): void {
+    this.isOpen = true;
     this.witness.watch(this.ended).catch(() => {});
   }
 
-  private async answer(request: DemoRequest): Promise<DemoAnswer> {
-    return (await this.act(request)) ?? this.view();
+  private async answer(request: DemoRequest, sender: PiProcess): Promise<DemoAnswer> {
+    return (await this.act(request, sender)) ?? this.view();
   }
 
-  private async act(request: DemoRequest): Promise<DemoRefusal | undefined> {
+  private async act(request: DemoRequest, sender: PiProcess): Promise<DemoRefusal | undefined> {
+    if (this.ended.aborted) return STOPPING;
     if (request === "poll") return undefined;
+    if (typeof request === "object" && "hasAddedBme280" in request) {
+      sender.rooms[0]?.wiring?.setWire({ chip: "bme280", isConnected: request.hasAddedBme280 });
+      return undefined;
+    }
+
+    if (!this.isOpen) return STARTING;
     if (request === "partition" || request === "heal") return void this.changeNetwork(request);
     if ("half" in request) return this.setTarget(request.half, request.targetC);
+    if ("isWireConnected" in request) return this.setWire({ isConnected: request.isWireConnected });
 
     const pi = this.pis.find(({ name }) => name === request.pi);
     if (pi === undefined) return { status: 404, refusal: "The demo has no Pi with this name." };
@@ -74,6 +99,25 @@ export class Switchboard {
     pi.unplug();
     this.witness.noteChange({ type: "unplugged", pi: pi.name });
     return undefined;
+  }
+
+  private setWire(change: { readonly isConnected: boolean }): DemoRefusal | undefined {
+    const pi = this.wiredPi;
+    const wire = this.describeWire();
+    if (!pi || !wire) return { status: 409, refusal: "A recording has no wired sensors." };
+    if (wire.connected === change.isConnected) return undefined;
+
+    pi.rooms[0]?.wiring?.setWire(change);
+    this.witness.noteWire(change.isConnected ? "wire-connected" : "wire-pulled", pi, wire.device);
+    return undefined;
+  }
+
+  private describeWire(): DemoDocument["wire"] {
+    const room = this.wiredPi?.rooms[0];
+    const device = room?.sensors.get("temperature");
+    if (!room?.wiring || !device) return null;
+
+    return { device, room: room.name, connected: room.wiring.isThermometerConnected };
   }
 
   private changeNetwork(change: "partition" | "heal"): void {
@@ -127,6 +171,7 @@ export class Switchboard {
       })),
       room: this.room,
       heater: this.witness.heater(),
+      wire: this.describeWire(),
       events: this.witness.events,
       administrator: DEMO_ADMINISTRATOR,
     };

@@ -2,6 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import { instant, seconds } from "#feature/fields";
 import type { ActuatorDocument } from "#office/control/schemas";
+import type { DeviceDocument } from "#office/devices/schemas";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { ConnectionWatch } from "./connection-watch.ts";
 import { HEATER } from "./offices/small.ts";
@@ -30,6 +31,8 @@ export class Witness {
   /** The name of the Pi that was last seen to switch the heater. */
   private heaterPi: string | undefined;
   private upset: Upset | undefined;
+  /** The sensor whose wire has been pulled, with the state that its Pi last reported. */
+  private sensor: { readonly pi: PiProcess; readonly id: string; state: string } | undefined;
 
   /** `groups` returns the Pis that can reach each other: all, or each half. */
   constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
@@ -40,6 +43,7 @@ export class Witness {
       await this.connectionWatch.poll();
       await this.pollForAgreement();
       await this.pollHeater();
+      await this.pollSensor();
       const pauseMs = this.upset === undefined ? POLL_MS.settled : POLL_MS.unsettled;
       await delay(pauseMs, undefined, { signal: ended });
     }
@@ -55,6 +59,12 @@ export class Witness {
     const { type, pi = "" } = change;
     const isHeaterLeft = type === "unplugged" && this.heaterPi === pi;
     if (isHeaterLeft) this.note({ type: "heater-left", pi });
+  }
+
+  /** Notes a change to a sensor's wire, and from now on, what its Pi reports about the sensor. */
+  noteWire(type: "wire-pulled" | "wire-connected", pi: PiProcess, id: string): void {
+    this.note({ type, pi: pi.name });
+    this.sensor ??= { pi, id, state: "ok" };
   }
 
   /** Null while no running Pi is known to switch the heater. */
@@ -97,6 +107,20 @@ export class Witness {
 
     if (this.heaterPi !== undefined) this.note({ type: "heater-taken", pi });
     this.heaterPi = pi;
+  }
+
+  private async pollSensor(): Promise<void> {
+    const { sensor } = this;
+    if (sensor?.pi.power !== "on") return;
+
+    const { pi, id } = sensor;
+    // A Pi that has just restarted calls the sensor working until it has tried to read it.
+    const expected = pi.rooms[0]?.wiring?.isThermometerConnected ? "ok" : "failing";
+    if (sensor.state === expected) return;
+    if ((await pi.get<DeviceDocument>(`/v1/devices/${id}`))?.state !== expected) return;
+
+    sensor.state = expected;
+    this.note({ type: expected === "ok" ? "sensor-recovered" : "sensor-failed", pi: pi.name });
   }
 
   private runningGroups(): readonly (readonly PiProcess[])[] {

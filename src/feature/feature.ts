@@ -125,7 +125,7 @@ export interface UpdaterFiles {
   request(line: string): void;
 }
 
-/** The differences of a Pi in a simulated office. Such a Pi also skips the scan for sensors. */
+/** The differences of a Pi in a simulated office. */
 interface SimulatedOffice {
   /** The IP address of the simulated host that requests from this machine appear to come from. */
   readonly machineIp: string;

@@ -4,17 +4,18 @@ import { type AddressInfo, createServer } from "node:net";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS } from "#base/time/time";
 import { meetingAt, placesAt } from "#demo/habits";
+import { OfficeDay } from "#demo/office-day";
 import { DEMO_ADMINISTRATOR } from "#demo/schemas";
 import type { NewSessionDocument } from "#office/access/schemas";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { ActuatorDocument } from "#office/control/schemas";
-import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
+import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { HostDocument } from "#office/network/schemas";
 import type { PersonDocument } from "#office/people/schemas";
 import type { ReportDocument } from "#office/report/schemas";
-import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
+import type { PlanDocument, ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { TokenHolder } from "../support/administrator.ts";
 import {
@@ -25,8 +26,9 @@ import {
   run,
   start,
 } from "../support/cli-harness.ts";
+import { freePorts } from "../support/node-process.ts";
 import { faultsOf } from "../support/problems.ts";
-import { assertWithin, until } from "../support/until.ts";
+import { assertWithin, until, WAIT_MS_MAX } from "../support/until.ts";
 
 const END_MS_MAX = 2_000;
 /** Not the default port, which another demo may use. */
@@ -87,7 +89,8 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   await until("those who are at work are in, and the others away", async () => {
     const now = await get<PersonDocument[]>("/v1/people");
     // The Pis need a minute or two to notice that a phone has left.
-    const moments = [0, 5 * MINUTE_MS].map((agoMs) => placesAt(new Date(Date.now() - agoMs)));
+    const day = new OfficeDay(Date.now());
+    const moments = [0, 5 * MINUTE_MS].map((agoMs) => day.places(day.startMs - agoMs));
     return now.every((one, at) => moments.some((places) => one.in === (places[at] !== undefined)));
   });
   const meetingRoom = () => get<RoomDocument>("/v1/rooms/meeting-room");
@@ -146,6 +149,22 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   await until("the window is heard", async () => /kitchen-pi.* 86 %/.test(await contact()));
   assert.deepEqual(faultsOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low"), []);
 
+  const added = { platform: "bme280", name: "Added", pi: "kitchen-pi" };
+  await administrator.send(origin, "POST", "/v1/devices", added);
+  const wired = (await get<DeviceDocument[]>("/v1/devices")).filter(
+    ({ room, where }) => room === "kitchen" && where,
+  );
+  assert.deepEqual(wired.map(({ platform, where }) => `${platform} ${where}`).sort(), [
+    "bme280 i2c-1 0x76",
+    "bme280 i2c-1 0x77",
+    "gpio GPIO23",
+    "scd4x i2c-1 0x62",
+  ]);
+  await until("each wired sensor has a reading that is labelled as simulated", async () => {
+    const readings = await get<ReadingDocument[]>("/v1/readings");
+    return wired.every(({ id }) => readings.some((one) => one.device === id && one.simulated));
+  });
+
   // This host never talks to a Pi, so only the scan finds it.
   const speaker = async () => (await get<HostDocument[]>("/v1/network?ip=192.0.2.6"))[0];
   await until("the scan finds the speaker", async () => (await speaker())?.maker !== undefined);
@@ -198,6 +217,36 @@ test("demo: Ctrl-C while it starts leaves nothing behind", async (context) => {
   const left = processesWith("watercooler-demo-").filter((pid) => pids.includes(pid));
   assert.deepEqual(left, []);
   assertNoTrace({ stdout: cli.stdout, stderr });
+});
+
+test("demo: a request to unplug a Pi is refused while the demo is starting", async (context) => {
+  const [port] = await freePorts(1);
+  const cli = start(context, ["demo", "--nodes", "2", "--port", String(port)]);
+  const findSecondPi = () =>
+    processesWith("meeting-room-pi.yaml").find((pid) => parentOf(pid) === cli.pid);
+  await until("the second Pi's process exists", () => findSecondPi() !== undefined);
+
+  // The demo can't finish starting while this Pi is frozen. It kills the Pi when it stops.
+  process.kill(findSecondPi() ?? assert.fail(), "SIGSTOP");
+  try {
+    const api = `http://127.0.0.1:${port}/v1`;
+    await until("the first Pi answers", () =>
+      fetch(`${api}/people`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
+    const response = await fetch(`${api}/demo/pis/meeting-room-pi/power`, {
+      method: "PUT",
+      headers: { "content-type": "application/json" },
+      body: JSON.stringify({ plugged_in: false }),
+      signal: AbortSignal.timeout(WAIT_MS_MAX),
+    });
+    assert.equal(response.status, 503);
+    assert.match(await response.text(), /still starting/);
+  } finally {
+    await cli.interrupt();
+  }
 });
 
 test("demo: reports a node that ends; the others continue", async (context) => {

@@ -220,7 +220,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await openView(page, "Pis");
   await page.getByRole("link", { name: "meeting-room-pi", exact: true }).click();
   await waitForText(page.locator(".pi-checks"), /Storage.* free space for /);
-  await waitForText(tableRow(page, "Meeting room climate"), /°C/);
+  await waitForText(tableRow(page, "Meeting room BME280"), /°C/);
   await chooseAction(page, "Change name or room");
   await page.getByRole("combobox", { name: "Room" }).fill("Entrance Hall");
   await page.getByRole("button", { name: "Save" }).click();

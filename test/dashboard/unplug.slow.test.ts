@@ -70,6 +70,31 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
   await page.getByText("open-space-pi is controlling the lab's heater").waitFor();
   await page.getByText("5 Pis, 7 connections").waitFor();
 
+  await step(
+    context,
+    "pulling the thermometer's wire stops the heater until it's back",
+    async () => {
+      const heaterIs = (wanted: string) =>
+        until(`the heater is ${wanted}`, async () => {
+          return (
+            (await get<ActuatorDocument>(`${dashboard}v1/actuators/lab/heater`)).state === wanted
+          );
+        });
+      await heaterIs("on");
+
+      await button(page, "Pull a sensor's wire").click();
+      await caption(page, textPattern("demo", "sensorFailed", { pi: "lab-pi" }));
+      await heaterIs("off");
+      await page.getByRole("link", { name: "Open the sensor's page" }).click();
+      await page.getByText("i2c-1 0x77 simulated").waitFor();
+      await page.goBack();
+
+      await button(page, "Reconnect the sensor").click();
+      await caption(page, textPattern("demo", "sensorRecovered", { pi: "lab-pi" }));
+      await heaterIs("on");
+    },
+  );
+
   await step(context, "she unplugs the Pi that serves her, and another one goes on", async () => {
     const phone = await visit(browser, `${dashboard}#/pis`, PHONE);
     await page.evaluate("window.sameDocument = true");

@@ -21,7 +21,8 @@ test("the demo's phones answer while their owners are in the office", async () =
     return answering.map(({ person }) => person);
   };
 
-  assert.deepEqual(await answeringAt(3), []);
+  assert.deepEqual(await answeringAt(1), ["Ana", "Chloé"], "overtime around the start");
+  assert.deepEqual(await answeringAt(5), []);
   assert.deepEqual(await answeringAt(10), ["Ana", "Ben", "Chloé", "Diego", "Mei"]);
   assert.deepEqual(await answeringAt(11.5), ["Ana", "Ben", "Chloé", "Mei"]);
   assert.deepEqual(await answeringAt(19.5), ["Mei"]);

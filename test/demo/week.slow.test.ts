@@ -4,6 +4,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "#demo/habits";
 import { DemoRoom, OfficeDay } from "#demo/office-day";
 import { PastActuator } from "#demo/past-actuators";
+import { HEATING } from "#office/control/thermostat-desired-state";
 import { discomfortOf, limitsOf } from "#office/thermostats/comfort";
 
 /** Lisbon changes its clocks in the week of these tests. */
@@ -20,11 +21,13 @@ function weekIn(zone: string, stepMs: number): readonly Date[] {
   return Array.from({ length: (7 * DAY_MS) / stepMs }, (_, at) => new Date(mondayMs + at * stepMs));
 }
 
-test("no room is stuffy, cold or warm when the demo starts, at any time of the week", () => {
+test("whenever the demo starts, people are in, the lab needs heating and all rooms are fine", () => {
   const rooms = ["open-space", "meeting-room", "kitchen", "lab", "reception"];
   for (const start of weekIn("UTC", HOUR_MS / 2)) {
     const day = new OfficeDay(start.getTime());
     const isWork = isWorkday(start) && hourOf(start) >= 8 && hourOf(start) < 18;
+    assert.ok(day.places(day.startMs).filter(Boolean).length >= 2, `${start}`);
+
     for (const [seed, name] of rooms.entries()) {
       const room = new DemoRoom(day, name, seed);
       const actuator = new PastActuator(room);
@@ -34,7 +37,11 @@ test("no room is stuffy, cold or warm when the demo starts, at any time of the w
 
       const readings = room.measure(day.startMs);
       const isUsed = readings.some(({ kind, value }) => kind === "motion" && value > 0);
-      if (name === "lab" && !isWork && !isUsed) continue;
+      if (name === "lab") {
+        const startsBelow = (room.plan.actuator?.comfort ?? 0) + HEATING.start;
+        assert.ok(isWork || isUsed, `the lab is in eco mode, ${start}`);
+        assert.ok(room.temperature < startsBelow, `${room.temperature} °C, ${start}`);
+      }
 
       for (const { kind, value } of readings) {
         const problem = discomfortOf(limitsOf([], { temperatures: [] }), kind, value);
@@ -45,7 +52,7 @@ test("no room is stuffy, cold or warm when the demo starts, at any time of the w
 });
 
 for (const zone of ZONES) {
-  test(`${zone}: people are in during working hours, and never at night or on a weekend`, () => {
+  test(`${zone}: apart from overtime, people are only in during the day on weekdays`, () => {
     const week = weekIn(zone, STEP_MS);
     for (const date of week) {
       const hour = hourOf(date);
@@ -65,11 +72,12 @@ for (const zone of ZONES) {
     for (const date of weekIn(zone, HOUR_MS)) {
       const startMs = date.getTime();
       const day = new OfficeDay(startMs);
-      const places = placesAt(date);
+      const places = day.places(startMs);
       const person = date.getHours() % PEOPLE.length;
       const { sinceMs, untilMs } = day.lastStay(person, startMs);
       assert.equal(untilMs === undefined, places[person] !== undefined, `${date}`);
-      assert.ok(sinceMs <= (untilMs ?? startMs) && isWorkday(new Date(sinceMs)), `${date}`);
+      assert.ok(sinceMs <= (untilMs ?? startMs), `${date}`);
+      assert.ok(day.places(sinceMs)[person] && !day.places(sinceMs - 1)[person], `${date}`);
     }
   });
 

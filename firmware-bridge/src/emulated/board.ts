@@ -10,7 +10,7 @@ import { EmulatedI2cBus } from "./i2c-bus.ts";
 import { EmulatedPins } from "./pins.ts";
 import { EmulatedScd4x } from "./scd4x.ts";
 
-const MODELS = { bme280: EmulatedBme280, scd4x: EmulatedScd4x };
+const MODELS = { bme280: EmulatedBme280, "bme280-0x77": EmulatedBme280, scd4x: EmulatedScd4x };
 
 /** The only file that the scan can find is the one for the bus. */
 const FILES: SensorFiles = {

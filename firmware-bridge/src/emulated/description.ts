@@ -14,7 +14,7 @@ const airSchema = v.strictObject({
 export type EmulatedAir = v.InferOutput<typeof airSchema>;
 
 export const boardSchema = v.strictObject({
-  chips: v.optional(v.array(v.picklist(["bme280", "scd4x"])), []),
+  chips: v.optional(v.array(v.picklist(["bme280", "bme280-0x77", "scd4x"])), []),
   air: v.optional(airSchema, {}),
   pins: v.optional(v.record(v.pipe(v.string(), v.digits()), v.picklist([0, 1])), {}),
 });
@@ -29,5 +29,8 @@ export type BoardDescription = v.InferInput<typeof boardSchema>;
 export type BoardState = v.InferOutput<typeof boardSchema>;
 export type ChipName = BoardState["chips"][number];
 
-/** The address of each chip on bus 1. The BME280 has its SDO pin connected to ground. */
-export const CHIP_ADDRESSES = { bme280: 0x76, scd4x: 0x62 } satisfies Record<ChipName, number>;
+/** The address of each chip on bus 1. A BME280's SDO pin selects one of two addresses. */
+export const CHIP_ADDRESSES = { bme280: 0x76, "bme280-0x77": 0x77, scd4x: 0x62 } satisfies Record<
+  ChipName,
+  number
+>;

@@ -1,6 +1,7 @@
 import "./breakable-mesh.css";
 import type { DemoDocument } from "#demo/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
+import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import type { PiConnection } from "../mesh/mesh-layout.ts";
 import { MeshPicture, type PartitionedMesh } from "../mesh/mesh-picture.tsx";
@@ -10,8 +11,8 @@ import { Halves } from "./halves.tsx";
 import { type DemoControls, useDemo } from "./use-demo.ts";
 
 /**
- * The picture of the mesh. In the demo, a visitor can also unplug its Pis and partition its
- * network.
+ * The picture of the mesh. In the demo, a visitor can also unplug its Pis, pull a sensor's wire
+ * and partition its network.
  */
 export function BreakableMesh({ office }: { office: LiveOffice }) {
   const found = useDemo(office.mesh.self);
@@ -98,8 +99,28 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
         </button>
         {partitioned && <Halves demo={demo} />}
       </div>
+      <WireButton demo={demo} />
       <Captions demo={demo.state} servingPi={servingPi} />
     </section>
+  );
+}
+
+function WireButton({ demo }: { demo: DemoControls }) {
+  const t = useTexts("demo");
+  const { wire } = demo.state;
+  if (wire === null) return null;
+
+  return (
+    <div class="demo-wire">
+      <button
+        type="button"
+        class={wire.connected ? "secondary" : undefined}
+        onClick={() => demo.ask("PUT", "wire", { connected: !wire.connected })}
+      >
+        {wire.connected ? t("pullWire") : t("connectWire")}
+      </button>
+      {!wire.connected && <a href={deviceHref(wire.device)}>{t("openSensor")}</a>}
+    </div>
   );
 }
 

@@ -39,6 +39,10 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
       }),
       "heater-left": t("heaterLeft"),
       "heater-taken": t("heaterTaken", { pi }),
+      "wire-pulled": t("wirePulled", { pi }),
+      "wire-connected": t("wireConnected", { pi }),
+      "sensor-failed": t("sensorFailed", { pi }),
+      "sensor-recovered": t("sensorRecovered", { pi }),
     }[type];
   };
   return (

@@ -133,7 +133,9 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
       key: "signal",
       title: t("columns.signal"),
       cell: ({ device: { signal } }) =>
-        signal === undefined ? null : t(`signalLevels.${signalQuality(signal)}`),
+        signal === undefined ? null : (
+          <span class="unbroken">{t(`signalLevels.${signalQuality(signal)}`)}</span>
+        ),
       sortValue: ({ device }) => device.signal,
       onPhone: "labelled",
     },

@@ -5,7 +5,6 @@ import { useIsPhone } from "../browser/screen-size.ts";
 import { useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { may, showsFirstSteps, useUser } from "../connection/user.ts";
-import { AfterHours } from "../demo/after-hours.tsx";
 import { hasDemoData, isAllSimulated } from "../demo/demo-data.ts";
 import { DemoLink } from "../demo/demo-link.tsx";
 import { floorFilter, floorsOf } from "../floors/floors.tsx";
@@ -72,7 +71,6 @@ export function OfficeView({ office }: { office: LiveOffice }) {
         {hasReadings && <WallMenu office={office} />}
       </PageTitle>
       <Glance office={office} problems={problems.all} counts={isLarge ? "none" : "links"} />
-      {isSimulated && <AfterHours office={office} />}
       {mayAdd && isAdding && (
         <RoomPanel office={office} room={undefined} close={() => setAdding(false)} />
       )}

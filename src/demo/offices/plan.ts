@@ -12,6 +12,8 @@ export interface ActuatorPlan {
   readonly switchName?: string;
   /** The comfort temperature of the room's thermostat, in °C. */
   readonly comfort?: number;
+  /** The comfort temperature before the demo started, if that was different. */
+  readonly formerComfort?: number;
 }
 
 export interface RoomPlan {
@@ -27,6 +29,8 @@ export interface RoomPlan {
   readonly hasCalendar?: boolean;
   /** Its door stays closed when the others are opened for the start of the demo. */
   readonly isNeverAired?: boolean;
+  /** Its door has a contact, provided that the room has a Pi to wire it to. */
+  readonly hasDoorContact?: boolean;
   readonly actuator?: ActuatorPlan;
   /** A Bluetooth contact on a closed window. `battery` is in percent. */
   readonly window?: {

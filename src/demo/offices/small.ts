@@ -59,7 +59,8 @@ export const SMALL_OFFICE: OfficePlan = {
       // Only its heater makes it warm enough, so a higher target has an effect at any hour.
       warmth: -3,
       isBookable: true,
-      actuator: { id: HEATER.id, kind: "heating", comfort: 21 },
+      // The thermostat has just been turned up, so the heater is running when the demo starts.
+      actuator: { id: HEATER.id, kind: "heating", comfort: 22.5, formerComfort: 21 },
     },
     {
       key: "reception",
@@ -67,6 +68,7 @@ export const SMALL_OFFICE: OfficePlan = {
       place: PLACES.reception,
       warmth: -0.3,
       co2PerPersonPpm: 100,
+      hasDoorContact: true,
       kinds: [...CLIMATE_KINDS, "sound"],
     },
   ],

@@ -110,7 +110,6 @@ export class DeviceDiscovery implements Service {
   }
 
   private async scan(mode: keyof typeof PAUSE_MS): Promise<readonly DiscoveredDevice[]> {
-    if (this.context.simulation !== undefined) return [];
     const { timers, self } = this.context;
     const { scanSensors } = await loadScan();
     const inUse = this.devices.served().flatMap(({ config }) => ("i2cBus" in config ? config : []));

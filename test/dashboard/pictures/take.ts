@@ -1,5 +1,5 @@
 // "npm run tool -- pictures [NAME...]": takes the screenshots in list.ts, or only the named ones.
-// It needs Chromium and ImageMagick, and a weekday, because the demo's office is empty at weekends.
+// It needs Chromium and ImageMagick, and a weekday, because the demo has no meetings at weekends.
 import assert from "node:assert/strict";
 import { hostname, tmpdir } from "node:os";
 import { parse } from "node:path";
@@ -44,7 +44,7 @@ if (unknown) stop(`There is no picture "${unknown}". Choose from: ${allNames.joi
 if (noBrowser) stop("This tool needs Chromium: apt install chromium chromium-headless-shell");
 if (!hasImageMagick) stop("This tool needs ImageMagick: apt install imagemagick");
 if (new Date().getUTCDay() % 6 === 0) {
-  stop("The demo's office is empty at weekends. Run this tool from Monday to Friday (UTC).");
+  stop("The demo has no meetings at weekends. Run this tool from Monday to Friday (UTC).");
 }
 
 const timezoneId = lateMorningZone();
