@@ -8,7 +8,7 @@ import { REPOSITORY } from "./internet.ts";
  * installer.test.ts covers. The build from a clone must still work then.
  */
 const AFTER_RELEASES = [
-  "sudo apt-get update && sudo apt-get install -y git && git clone REPOSITORY watercooler",
+  `sudo apt-get update && sudo apt-get install -y git && git clone ${REPOSITORY} watercooler`,
   "sudo sh watercooler/deploy/install.sh",
 ];
 
