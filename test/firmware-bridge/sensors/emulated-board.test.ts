@@ -81,18 +81,18 @@ test("a disconnected chip stops responding, and its driver sets it up again late
   }
 });
 
-test("an SCD4x keeps measuring if its driver is replaced during a measurement", async () => {
+test("an SCD4x driver that is stopped during a measurement leaves the chip alone", async (context) => {
   const { fixture, board } = createBoard();
   const access = { bus: board.hardware.i2c(1), timers: fixture.timers };
-  const open = () => fixture.sensor(new Scd4xDriver({ i2cBus: 1, address: 0x62 }, access), 5_000);
-  const former = open();
+  const { sensor } = fixture.sensor(new Scd4xDriver({ i2cBus: 1, address: 0x62 }, access));
   await fixture.pass(1_000);
-  await fixture.finish(former.sensor.stop());
+  await fixture.finish(sensor.stop());
 
-  const { readings } = open();
-  await fixture.pass(12_000);
+  // Any further command would disturb the driver that replaces this one.
+  const write = context.mock.method(access.bus, "write");
+  await fixture.pass(6_000);
 
-  assert.equal(readings.filter(({ kind }) => kind === "co2").length, 2);
+  assert.equal(write.mock.callCount(), 0);
 });
 
 test("a board follows its file, and a mistake in the file is named", async (context) => {
