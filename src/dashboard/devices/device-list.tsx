@@ -196,8 +196,8 @@ function LatestValue({ office, row }: { office: LiveOffice; row: DeviceRow }) {
 export function DeviceWiring({ device, readings }: Pick<DeviceRow, "device" | "readings">) {
   const t = useTexts("common");
   return (
-    <span class="unbroken">
-      {device.where}{" "}
+    <span>
+      <span class="unbroken">{device.where}</span>{" "}
       {readings.some(({ simulated }) => simulated) && <span class="tag">{t("simulated")}</span>}
     </span>
   );
