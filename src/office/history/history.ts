@@ -95,6 +95,7 @@ export class History implements Service {
       retention: (series) => retention.limitsOf(series),
       isAwaited: (span) => this.catchUp.isAwaited(span),
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
+      onReopened: (tier, startMs) => this.catchUp.noteReopened(tier, startMs),
       hasEnded: ({ origin, sensor, kind, room }) => {
         if (!mayReport(replica, origin, sensor)) return true;
         if (kind === "failure") return false;

@@ -49,6 +49,8 @@ export interface RecorderParts {
   isAwaited(span: SpanId): boolean;
   /** Called when a span of this node itself was closed. */
   onSealed(tier: Tier, startMs: Millis): void;
+  /** Called when one of this node's own roll-ups was deleted in order to create it again. */
+  onReopened(tier: Tier, startMs: Millis): void;
   /** Whether no more readings will come, because the device was removed or moved. */
   hasEnded(series: SeriesName): boolean;
   onLimit(limit: HistoryLimit, series: SeriesName): void;
@@ -212,6 +214,7 @@ export class Recorder {
     if (stale.length === 0 || !this.hasAllSince(series, tier, range.fromMs)) return;
     if (this.space.isDeleted({ tier, startMs: range.fromMs }, PLANS[coarser].spanMs)) return;
     this.parts.file.commit({ drop: stale });
+    if (isOwn) this.parts.onReopened(coarser, range.fromMs);
   }
 
   /**

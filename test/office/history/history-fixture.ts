@@ -80,6 +80,7 @@ export class HistoryFixture {
       slices: new Slices(this.clock, timers),
       retention: () => ({ keepMax: { raw: 48, minute: 30, hour: 73 }, role: "holder" }),
       isAwaited: () => false,
+      onReopened: () => {},
       onSealed: (tier) => void this.sealed.push(tier),
       hasEnded: ({ sensor }) => this.ended.has(sensor),
       onLimit: (limit) => void this.limits.add(limit),

@@ -90,6 +90,17 @@ export class CatchUp {
     }
   }
 
+  /**
+   * Stops looking for the published version of a roll-up that this node is about to replace.
+   * Otherwise it would count as lost, and the new roll-up would wait for a peer to send the old one.
+   */
+  noteReopened(tier: Tier, startMs: Millis): void {
+    const origin = this.context.self;
+    for (const { hash } of this.publisher.publishedIn(origin, tier, startMs, startMs + 1)) {
+      this.noteComplete({ origin, tier, startMs, hash: toHex(hash) });
+    }
+  }
+
   private notePublished(origin: NodeId): void {
     this.outdated.add(origin);
     const newest = this.publisher.publishedBy(origin, "raw").at(-1);
