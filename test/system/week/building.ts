@@ -10,6 +10,7 @@ import { json } from "node:stream/consumers";
 import type { TestContext } from "node:test";
 import { promisify } from "node:util";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { FakeLan } from "../../support/fakes/lan.ts";
 import { ServedPlug } from "../../support/fakes/plug-network.ts";
 import { FakePlug } from "../../support/fakes/plugs.ts";
 import { addressOf, thermometer } from "../../support/fakes/radio.ts";
@@ -36,6 +37,7 @@ export class Building {
   readonly folder = mkdtempSync(join(tmpdir(), "watercooler-week-"));
   readonly time: WeekTime;
   readonly pis: Pi[] = [];
+  private readonly lan = new FakeLan("10.0.0.0/24", () => this.time.nowMs);
   /** The plug's clock leaves out the leaps, or its own timer would switch it off in each. */
   private plugMs = 0;
   readonly heater = new FakePlug("shelly-plus", { nowMs: () => this.plugMs });
@@ -55,7 +57,7 @@ export class Building {
     this.time = new WeekTime(context, this.lastMs);
     this.time.onStep = () => this.step();
     this.time.leapMs = () => (this.heater.isOn ? 10 * MINUTE_MS : LEAP_MS);
-    this.answerForPrograms();
+    this.hidePrograms();
     context.after(async () => {
       await Promise.all(this.pis.map((pi) => pi.powerOff()));
       this.time.stop();
@@ -66,7 +68,8 @@ export class Building {
   async addPi(name: string, room: string): Promise<Pi> {
     const [mesh = 0, api = 0] = await freePorts(2);
     const pi = new Pi(this, name, room, { mesh, api });
-    this.pis.push(pi);
+    const number = this.pis.push(pi);
+    pi.machine.join(this.lan, `b8:27:eb:00:00:0${number}`, `10.0.0.${number}`);
     return pi;
   }
 
@@ -103,6 +106,8 @@ export class Building {
     this.labDegC += hours * ((this.heater.isOn ? 3 : 0) - (this.labDegC - 12) / 50);
     const drift = 0.4 * Math.sin(nowMs / (90 * MINUTE_MS));
     for (const [number, pi] of this.pis.entries()) {
+      if (this.isBetween(9, 17)) this.showPhonesTo(pi);
+
       const fault = this.faults.get(pi);
       const folder = `${W1}/28-00000000000${number}`;
       const degC = fault ?? (pi.room === "lab" ? this.labDegC : 21 + drift);
@@ -121,16 +126,18 @@ export class Building {
     }
   }
 
-  /** `ip neigh` lists the phones. The Pis find no other program. */
-  private answerForPrograms(): void {
+  private showPhonesTo(pi: Pi): void {
+    for (const [number, mac] of this.phones.entries()) {
+      pi.machine.hear(this.lan, { mac, ips: [`10.0.0.${100 + number}`] });
+    }
+  }
+
+  /** The Pis find none of this computer's programs, so the week is the same on every computer. */
+  private hidePrograms(): void {
     const execFile = (...all: readonly unknown[]) => {
       const done = all.at(-1) as (error: Error | null, stdout: string, stderr: string) => void;
-      const table = (this.isBetween(9, 17) ? this.phones : []).map((lladdr, number) => {
-        const dst = `192.0.2.${number + 10}`;
-        return { dst, dev: "eth0", lladdr, confirmed: 1, state: ["REACHABLE"] };
-      });
       const missing = Object.assign(new Error("not found"), { code: "ENOENT" });
-      setImmediate(done, all[0] === "ip" ? null : missing, JSON.stringify(table), "");
+      setImmediate(done, missing, "", "");
     };
     // A new Pi mints its certificate with the promise form, which stays real.
     Object.assign(execFile, { [promisify.custom]: promisify(programs.execFile) });

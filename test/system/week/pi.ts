@@ -1,17 +1,20 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { request } from "#base/http-request";
 import type { Address } from "#base/id";
 import { silentLog } from "#base/log";
 import type { Clock, Millis } from "#base/time/time";
 import { checkConfig } from "#config/check";
 import { completeConfig } from "#config/config";
 import { type RunningNode, startNode } from "#daemon/start-node";
+import { ACTUATOR_PLATFORMS, type ActuatorPlatform } from "#firmware-bridge/actuators/catalogue";
 import type { ConnectionTransport } from "#mesh/connections/port";
 import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
 import { JOIN_FILE } from "#trust/joining/enter-office";
 import { MemoryHeader } from "../../support/fakes/gpio.ts";
 import { MemoryI2cBus } from "../../support/fakes/i2c.ts";
+import { FakeMachine } from "../../support/fakes/lan.ts";
 import { FakeRadio } from "../../support/fakes/radio.ts";
 import { MemoryFiles } from "../../support/fakes/sysfs.ts";
 import type { WeekTime } from "./time.ts";
@@ -24,10 +27,24 @@ export interface Site {
 
 const same = <T>(own: T) => own;
 
+/** The Pis by their clocks, because a driver gets nothing else that identifies its Pi. */
+const PIS = new WeakMap<object, Pi>();
+
+// The heater's plug is in the network "office", so a Pi behind a cut cable can't reach it.
+const shelly: ActuatorPlatform = ACTUATOR_PLATFORMS.shelly;
+const createShelly = shelly.create;
+shelly.create = (config, deps) => {
+  const pi = PIS.get(deps.clock) ?? assert.fail("the driver belongs to no Pi");
+  const requestOverCable: typeof request = (...args) =>
+    pi.network === "office" ? request(...args) : Promise.reject(new Error("no answer"));
+  return createShelly(config, { ...deps, request: requestOverCable });
+};
+
 /** A whole node in this process: its keys, TLS connections, files and API are real. */
 export class Pi {
   readonly files = new MemoryFiles();
   readonly header = new MemoryHeader();
+  readonly machine = new FakeMachine();
   radio: FakeRadio | undefined;
   /** Only Pis with the same network reach each other. */
   network = "office";
@@ -80,6 +97,7 @@ export class Pi {
       wallMs: () => site.time.nowMs - this.behindMs,
       monotonicMs: () => site.time.nowMs - bootMs,
     };
+    PIS.set(clock, this);
     this.radio = new FakeRadio(clock);
     this.isPowered = true;
     const started = await startNode(config, {
@@ -92,6 +110,7 @@ export class Pi {
         openLine: this.header.open,
         files: this.files,
         bluetooth: this.radio,
+        networks: this.machine,
       },
       wire: {
         version: WIRE_VERSION,

@@ -47,9 +47,7 @@ export class Reader {
   /** Opens a view, waits for these texts, and closes it. */
   async reads(pi: Pi, view: string, ...texts: readonly (string | RegExp)[]): Promise<string> {
     const page = await this.open(pi, view);
-    const shown = await this.sees(page, ...texts);
-    await page.close();
-    return shown;
+    return this.sees(page, ...texts).finally(() => page.close());
   }
 
   /** Runs a command against a Pi, and types `input` into it. */

@@ -91,7 +91,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       hall,
       "#/room/studio",
       /Measured by .*door\S* \(/,
-      "Battery 10 %",
+      "window Not working No recent readings 10 %",
       onPage(SILENT),
     );
     const studio = await nora.reportOn(hall, "studio");
@@ -198,7 +198,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.pass(ALERT_MINUTES);
     const [solved, left = "", ...more] = building.messages.splice(0).sort().reverse();
     assert.deepEqual([solved, ...more], [solvedMessage("meeting-pi (Meeting)", "removed")]);
-    assert.match(left, pattern`^${ALERT} (motion|thermometer|, ){3}: ${LEFT}$`);
+    assert.match(left, pattern`^${ALERT} ((motion|thermometer) \(Meeting\). ){2}${LEFT}$`);
     await nora.reads(hall, "#/problems", "3 of 3 Pis online", onPage(LEFT));
   });
 
@@ -211,8 +211,8 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await nora.reads(meeting, "", "1 of 4 Pis online", "Atelier", "Target 28.0°");
     await time.pass(2);
     await meeting.powerOff();
-    const shown = await nora.reads(hall, "", "3 of 3 Pis online", "Target 21.0°");
-    assert.doesNotMatch(shown, /Meeting/);
+    // The meeting room keeps its devices, but gets none of the stolen Pi's readings.
+    await nora.reads(hall, "", "3 of 3 Pis online", "Target 21.0°", "Meeting No readings yet");
     nora.isTold();
   });
 
