@@ -36,8 +36,8 @@ test("an unplugged Pi is one message, and one when it is back, also if it was th
   await first.setOffice({
     notifications: { hook: { to: "webhook", url: "http://10.77.0.51:9000" } },
   });
-  const sendTest = () => first.cli("settings", "test", "hook").stdout;
-  await until("the command's test is accepted", () => /accepted \(HTTP 200\)/.test(sendTest()));
+  const sendTest = () => first.cli("settings", "test", "hook");
+  await until("the command's test is accepted", () => sendTest().status === 0);
   const expected = [
     "This is a test message from Watercooler. Your notifications will arrive here.",
   ];

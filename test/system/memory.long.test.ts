@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { memoryMiB } from "../../bench/measuring.ts";
-import { SERVICE_ENV } from "../../bench/service.ts";
+import { startPis } from "../../bench/service.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
@@ -14,10 +14,12 @@ const QUIET_MS = 20_000;
 const GROWTH_SHARE_MAX = 0.02;
 
 test("an idle node stays within its budget of memory", async (context) => {
-  const names = Array.from({ length: 8 }, (_, at) => `pi-${at}`);
-  const sensors = [{ platform: "simulated", name: "climate" }];
-  const prefix = ["env", `NODE_OPTIONS=${SERVICE_ENV.NODE_OPTIONS}`];
-  const { nodes } = await RealOffice.start(context, names, { sensors, prefix });
+  const more = { sensors: [{ platform: "simulated", name: "climate" }] };
+  const specs = Array.from({ length: 8 }, (_, at) => ({ name: `pi-${at}`, more }));
+  const office = RealOffice.empty(context);
+  const nodes = await startPis(office, specs);
+  await office.agreed();
+
   await until("no node grows", async () => {
     const limits = nodes.map((node) => memoryMiB(node) * (1 + GROWTH_SHARE_MAX));
     await sleep(QUIET_MS);
@@ -25,6 +27,7 @@ test("an idle node stays within its budget of memory", async (context) => {
   });
   for (const node of nodes) {
     const usedMiB = memoryMiB(node);
+    console.log(`${node.plan.name}: ${Math.round(usedMiB)} MiB`);
     assert.ok(usedMiB <= MEMORY_MIB_MAX, `${node.plan.name}: ${usedMiB} MiB`);
   }
 });
