@@ -541,6 +541,8 @@ left=$WAIT_S
 until status=$(watercooler status 2>/dev/null); do
   state=$(systemctl is-active watercooler) || true
   waiting=$(systemctl show --property StatusText --value watercooler) || true
+  # A service that keeps crashing is restarted without end, but never says what it is waiting for.
+  [ "$left" -gt 0 ] || [ -n "$waiting" ] || state=failed
   [ "$state" != failed ] ||
     stop "Watercooler is installed, but it failed to start." \
       "To find out why, run: sudo journalctl -u watercooler -n 20"

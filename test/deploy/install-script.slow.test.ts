@@ -217,6 +217,15 @@ test("install.sh: a Pi that waits for an office says so, one that fails is not",
   );
 });
 
+test("install.sh: a service that keeps restarting is a failure", (context) => {
+  const { run, put } = machine(context, { service: ["activating"] });
+  put(PACKAGE);
+
+  const { status, stderr } = run();
+  assert.equal(status, 1);
+  assert.match(stderr, /failed to start/);
+});
+
 test("install.sh: hands a join code to the service, and deletes it from an SD card", (context) => {
   const { folder, run, put } = machine(context, {});
   put(PACKAGE);
