@@ -15,8 +15,9 @@ const LAST_ANSWERS_MS = SECOND_MS;
 const LISTED_HOSTS_MAX = 20;
 
 const NOT_SCANNING =
-  "This computer isn't scanning. It may not be on one of the office's networks, or another " +
-  'Pi may be scanning already. For details, run "watercooler network".\n';
+  "This computer isn't scanning at the moment. It may have no network or an untrusted one, or " +
+  "another Pi may be scanning already. If that changes, it starts by itself. To check, run " +
+  '"watercooler network".\n';
 
 /** Resolves when the result has been printed, or soon after `signal` aborts. */
 export async function printScanProgress(

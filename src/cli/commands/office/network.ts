@@ -141,8 +141,8 @@ function notes(host: HostDocument): string {
 }
 
 const NO_SUBNET =
-  "None of your Pis has reported a subnet. Check that the Pis are connected to a network, and " +
-  "that neighbours.record and neighbours.read aren't turned off.\n";
+  "None of your Pis has reported a subnet. Check that the Pis are connected to your " +
+  "office's network, and that neighbours.record and neighbours.read aren't turned off.\n";
 
 async function coverageText(cli: Cli): Promise<string> {
   const all = await cli.api.get("/v1/subnets", v.array(subnetSchema));
