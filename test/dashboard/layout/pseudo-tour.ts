@@ -59,7 +59,7 @@ async function englishTexts(tab: Inspector): Promise<string[]> {
 test("no alert has English text", () => {
   const texts = new AlertText({
     config: { office: { language, temperature_unit: "C" } },
-    services: { office: { rooms: () => [] } },
+    services: { office: { knownRooms: () => [] } },
   } as unknown as IntegrationContext);
 
   for (const [type, { example: figures, subject: kind }] of Object.entries(PROBLEM_TYPES)) {
