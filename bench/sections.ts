@@ -41,6 +41,16 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     minutes: 0.5,
     load: () => import("./office/start.ts"),
   },
+  paint: {
+    about: "the dashboard's first reading with 5 and 300 rooms; needs Chromium",
+    minutes: 1.5,
+    load: () => import("./dashboard/paint.ts"),
+  },
+  scroll: {
+    about: "scrolling through the cards of 200 rooms; needs Chromium",
+    minutes: 1,
+    load: () => import("./dashboard/scroll.ts"),
+  },
   report: {
     about: "a new Pi's first report, a month of 8 rooms",
     minutes: 0.5,

@@ -13,8 +13,6 @@ const ROOMS = 200;
 const ROOMS_PER_FLOOR = 50;
 const KINDS = ["temperature", "humidity", "co2", "sound", "light"];
 const WAIT_MS_MAX = 120_000;
-/** How much slower a cheap phone or a Pi's own browser is. */
-export const SLOWDOWN = 4;
 
 /** Puts the rooms on floors of 50 each, in their order. */
 export async function assignFloors(pi: MemoryPi, rooms: readonly string[]): Promise<void> {
@@ -73,9 +71,4 @@ export async function tab(browser: Browser | undefined, slowdown = 1): Promise<T
   const tools = await session.newCDPSession(page);
   await tools.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
   return { page, tools, close: () => session.close() };
-}
-
-export function quantile(numbers: readonly number[], share: number): number {
-  const sorted = [...numbers].sort((left, right) => left - right);
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
 }
