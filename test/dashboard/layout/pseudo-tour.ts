@@ -26,6 +26,8 @@ const UNTRANSLATED = [
   /^[A-Z]\w+\/[A-Z].*/g,
   // Values and settings as a device or a file has them.
   /\b(?:watercooler|homeassistant|admin|push|en-US|ON|OFF)$|.* · platform: .*|https:\/\//g,
+  // The audit log quotes a role by its name in the API.
+  /“view”/g,
   // Addresses, paths, ids and the names of chips.
   /\S*(?:\w[./_]\w|[a-z]\d|\d[a-z])\S*/gi,
   /\b(?:ppm|ppb|hPa|ms|min|kWh|dBm?|lx|CO|MB|UTC)\b/g,
@@ -40,6 +42,7 @@ const GIVEN = [
   ...["Braga", "Evora", "Kitchen", "Lisbon", "Porto", "Cupboard", "kitchen-pi"],
   ...["Calendar offline", "Sensor offline", "Only calendar", "Only motion"],
   ...["Design review", LONG_TITLE],
+  ...["root", "Tests"],
 ];
 
 function hasEnglish(text: string, names: readonly string[]): boolean {
