@@ -92,7 +92,7 @@ export class CatchUp {
 
   /**
    * Stops looking for the published version of a roll-up that this node is about to replace.
-   * Otherwise it would count as lost, and the new roll-up would wait for a peer to send the old one.
+   * Otherwise it would count as lost, and the new roll-up would wait for a copy from a peer.
    */
   noteReopened(tier: Tier, startMs: Millis): void {
     const origin = this.context.self;
