@@ -187,7 +187,7 @@ export function hostileEntries(
       { version: 1, tripped: "overload", tripVersion: 1, heard: { room: "lab", ...ages }, ...ages },
     ],
     "switch-event": [`${device}/${pick([0, 1])}`, {}],
-    systems: ["", { configured: ["a"], failing: ["a"] }],
+    systems: ["", { configured: ["a"], failing: ["a"], outcomes: [{ id: "a", failure: "a" }] }],
     announced: ["abcdef01", { id: 1, replaces: [2], topics: ["pi/a/offline"] }],
     answered: ["abcdef01", { done: 1 }],
   };
