@@ -36,7 +36,7 @@ import type { BackupBody } from "./schemas.ts";
 export interface BackupJob extends PackOptions {
   /** The backup to write. */
   readonly path: string;
-  /** Who the backup belongs to. The default is the current user. */
+  /** The owner of the backup file. The default is the current user. */
   readonly owner?: FileOwner | undefined;
   readonly overwrite: "refuse" | "replace";
   readonly history: "with" | "without";
