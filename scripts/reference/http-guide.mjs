@@ -67,7 +67,7 @@ A request that creates something returns status 201, with the path of the new re
 
 ### Add a device
 
-This request adds a [sensor for your own script](wiring.md#send-readings-from-a-script). [Device settings](device-settings.md) lists the other platforms.
+This request adds a [sensor for your own script](wiring.md#send-readings-from-a-script). [Device settings](device-settings.md) lists the other platforms. The response contains the device's ID, such as \`desk-x7k2\`. To choose the ID yourself, send it as \`device_id\`.
 
 \`\`\`sh
 curl http://watercooler.local/v1/devices -H "Authorization: Bearer $TOKEN" \\

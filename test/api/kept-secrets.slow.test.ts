@@ -73,10 +73,10 @@ test("no response, export or log contains a password, a token or a hash", async 
   await change("PATCH", `/v1/administrators/${bea.id}`, { name: "Beatriz" });
   await change("DELETE", `/v1/tokens/${revoked.id}`);
   const plug = { platform: "shelly", name: "Plug", kind: "light", address: "127.0.0.1:1" };
-  await change("POST", "/v1/devices", { ...plug, password: DEVICE_PASSWORD });
+  await change("POST", "/v1/devices", { ...plug, device_id: "plug", password: DEVICE_PASSWORD });
   const on_url = `http://admin:${DEVICE_PASSWORD}@127.0.0.1:1/on`;
   const lamp = { platform: "http", name: "Lamp", kind: "light", on_url, off_url: on_url };
-  await change("POST", "/v1/devices", lamp);
+  await change("POST", "/v1/devices", { ...lamp, device_id: "lamp" });
   const influx = { url: "http://127.0.0.1:1", org: "a", bucket: "b", token: INFLUX_TOKEN };
   await change("PATCH", "/v1/settings", { influx });
 

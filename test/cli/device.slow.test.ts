@@ -40,6 +40,9 @@ async function output(line: string, env: object = {}): Promise<string> {
   return stdout;
 }
 
+const idOf = async (name: string): Promise<string> =>
+  JSON.parse(await output(`device show ${name} --json`)).id;
+
 const shows = (line: string, pattern: RegExp) =>
   until(`${line} shows ${pattern}`, async () => pattern.test(await output(line)));
 
@@ -56,12 +59,14 @@ function importing(text: string, options = "", env: object = {}): Promise<Ended>
 
 test("a sensor of another Pi is added, moved, calibrated, chosen, renamed and removed", async () => {
   const added = await output("device add push --name Window --pi lab-pi --room Küche");
-  assert.equal(added, 'Saved "Window" (window) in the new room Küche, connected to lab-pi.\n');
+  const windowId = await idOf("window");
+  assert.match(windowId, /^window-\w{4}$/);
+  assert.equal(added, `Saved "Window" (${windowId}) in the new room Küche, connected to lab-pi.\n`);
   await output("device add push --name Desk --pi lab-pi");
   assert.match(await output("device move desk küche"), /in Küche, /);
   await push("window", 24);
   await push("desk", 21);
-  await shows("device list", /^window +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m);
+  await shows("device list", /^window-\w+ +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m);
 
   assert.match(await output("device calibrate window --reference Desk --for 0"), /offset of -3\./);
   await push("window", 25);
@@ -72,7 +77,7 @@ test("a sensor of another Pi is added, moved, calibrated, chosen, renamed and re
   await output("device choose desk temperature");
   const room = await hall.get<RoomDocument>("/v1/rooms/kuche");
   assert.deepEqual([room?.name, room?.readings.temperature?.value], ["Küche", 21]);
-  assert.match(await output("device rename window Sill"), /"Sill" \(window\)/);
+  assert.match(await output("device rename window Sill"), /"Sill" \(window-\w+\)/);
   await output("device choose sill temperature");
   await output("device remove sill");
   assert.equal((await importing(await output("settings export"))).code, 0, "after a removal");
@@ -92,13 +97,13 @@ test("a sensor whose value changes meanwhile is not calibrated", async () => {
     await lab.push("desk", value);
     return isOver;
   });
-  assertFailed(await calibrating, 1, /desk changed by .* °C during calibration/);
+  assertFailed(await calibrating, 1, /desk-\w+ changed by .* °C during calibration/);
 });
 
 test("mistakes get a guess, or the allowed values", async () => {
   const mistakes: readonly (readonly [line: string, code: number, says: RegExp])[] = [
     ["show dsk", 1, /no device "dsk"\. Did you mean "desk"\?/],
-    ["remove attic", 1, /no device "attic"\. Choose from: desk\.$/m],
+    ["remove attic", 1, /no device "attic"\. Choose from: desk-\w+, desk\.$/m],
     ["add push --pi lap-pi", 1, /no Pi "lap-pi"\. Did you mean "lab-pi"\?/],
     ["add bme28", 2, /platform: .*did you mean bme280\?/],
     ["add gpio pin=17 kind=motion invertd=yes", 2, /invertd: unknown key: did you mean inverted/],
@@ -122,24 +127,28 @@ test("an export has no secrets, and importing it changes nothing and keeps them"
   const adding = start(context, [...words.split(" "), "--password"], signedIn());
   adding.child.stdin?.end("hush\n");
   assert.equal((await adding.ended).code, 0, adding.stderr);
-  await shows("device list", /^heater .* unconfirmed /m);
+  await shows("device list", /^heater-\w+ .* unconfirmed /m);
   assert.match(await output("why lab HEATER"), /^Heater in Lab: unconfirmed/m);
   await hall.setOffice({ mqtt: { username: "pi", password: "hush" } });
   const text = await output("settings export");
   assert.doesNotMatch(text, /hush|did:key/);
   assert.deepEqual(parse(text).rooms, {
-    kuche: { name: "Küche", sensors: { temperature: "desk" } },
+    kuche: { name: "Küche", sensors: { temperature: await idOf("desk") } },
   });
   assert.equal((await importing(text, "--prune")).stdout, "There is nothing to change.\n");
   await office.agreed();
   assert.equal(await output(`settings export --node ${lab.api}`), text);
 
-  const named = `mqtt: { password_env: SECRET }\ndevices:\n  heater: ${PLUG}, password_env: SECRET }`;
+  const heater = await idOf("heater");
+  const named = `mqtt: { password_env: SECRET }\ndevices:\n  ${heater}: ${PLUG}, password_env: SECRET }`;
   const changes = async (SECRET: string) =>
     JSON.parse((await importing(named, "--json", { SECRET })).stdout);
   assert.deepEqual(await changes("hush"), { changed: false, changes: [] });
   assert.equal((await changes("other")).changes.length, 2);
-  assert.match((await importing(named)).stderr, /yaml:3: devices\.heater\.password_env: SECRET is/);
+  assert.match(
+    (await importing(named)).stderr,
+    /yaml:3: devices\.heater-\w+\.password_env: SECRET is/,
+  );
 });
 
 test("a room's calendar is tried, and is in the export without its address", async (context) => {
@@ -157,6 +166,16 @@ test("a room's calendar is tried, and is in the export without its address", asy
   }
   await output("rooms lab --no-calendar");
   assert.match((await importing(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
+});
+
+test("a destination is tested by its type, unless there are several of that type", async () => {
+  const hook = { to: "webhook", url: "http://127.0.0.1:9/" };
+  await output(`settings set notifications ${JSON.stringify([hook])}`);
+  assertFailed(await cli("settings test webhook"), 1, /The test notification failed/);
+
+  await output(`settings set notifications ${JSON.stringify([hook, hook])}`);
+  assertFailed(await cli("settings test webhook"), 1, /webhook-\w{4} or webhook-\w{4}/);
+  await output("settings set notifications null");
 });
 
 test("an import names the line of each mistake, and changes nothing", async () => {
@@ -196,8 +215,8 @@ devices:
   const twice = `devices:\n  a: ${door}\n  b: ${door}`;
   assertFailed(await importing(twice), 78, /:3: devices\.b\.pin: .*GPIO17/);
   assertFailed(await importing("mqtt:\n  url: broker"), 78, /:2: mqtt\.url: .*mqtt:\/\//);
-  const chosen = "rooms:\n  lab: { sensors: { temperature: dsk } }";
-  assertFailed(await importing(chosen), 78, /:2: rooms\.lab\.sensors\.temperature: .*"desk"\?/);
+  const chosen = `rooms:\n  lab: { sensors: { temperature: ${await idOf("desk")}x } }`;
+  assertFailed(await importing(chosen), 78, /:2: rooms\.lab\.sensors\.temperature: .*"desk-\w+"\?/);
   assert.equal(await output("settings export"), before);
 });
 
@@ -208,8 +227,11 @@ test("an import removes only with --prune, and only in the sections of the file"
   await importing(rule("above: 30"));
   assert.equal((await importing(text)).stdout, "set setting/rules.cold\nset device/shed\n");
   assert.doesNotMatch(await output("settings show rules.cold"), /above/);
-  assert.match((await importing(text, "--prune --dry-run")).stdout, /^would remove device\/desk$/m);
-  assert.deepEqual(await ids(), ["desk", "heater", "shed"]);
+  assert.match(
+    (await importing(text, "--prune --dry-run")).stdout,
+    /^would remove device\/desk-\w+$/m,
+  );
+  assert.deepEqual(await ids(), [await idOf("desk"), await idOf("heater"), "shed"]);
   await importing(text, "--prune");
   assert.deepEqual(await ids(), ["shed"]);
   assert.match(await output("settings export"), /Küche/);

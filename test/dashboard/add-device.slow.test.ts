@@ -251,10 +251,11 @@ test("the other choices store what was typed, and a conflict is shown at its fie
 
   const stored = () =>
     office.pis[0]?.get<Record<string, DeviceSettings>>("/v1/device-settings") ?? {};
-  await until("the first Pi has them", () => "tasmota-plug" in stored());
+  const idOf = (stem: string) => Object.keys(stored()).find((id) => id.startsWith(stem)) ?? "";
+  await until("the first Pi has them", () => idOf("tasmota-plug") !== "");
   const all = stored();
-  const own = (id: string) => {
-    const { name: _name, pi: _pi, ...settings } = all[id] ?? assert.fail(id);
+  const own = (stem: string) => {
+    const { name: _name, pi: _pi, ...settings } = all[idOf(stem)] ?? assert.fail(stem);
     return settings;
   };
   assert.deepEqual(["door-contact", "door-counter", "i2c-chip"].map(own), [

@@ -64,12 +64,3 @@ export function patchBetween(before: Values, after: Values, depth = 0): Values |
   });
   return changed.length === 0 ? undefined : Object.fromEntries(changed);
 }
-
-/**
- * Names for new items of a list, such as rules. They sort by time. `random`, from 0 to 1, tells
- * apart those of two people.
- */
-export function itemName(wallMs: number, random: number): string {
-  const suffix = Math.floor(random * 36 ** 3).toString(36);
-  return `${Math.floor(wallMs).toString(36)}-${suffix}`;
-}

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { itemName, mappingOf, type Values, withValue } from "#base/settings/values";
+import { mappingOf, type Values, withValue } from "#base/settings/values";
+import { newItemId } from "#office/settings/shared/item-id";
 import { focusOnOpen, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { useForm } from "./form-context.ts";
 import {
@@ -157,7 +158,7 @@ export function List({ schema, path, value, change }: ListProps) {
           return (
             <SecondaryButton
               key={what ?? ""}
-              onClick={() => replace(itemName(Date.now(), Math.random()), fixed)}
+              onClick={() => replace(newItemId(fixed, items, { next: Math.random }), fixed)}
             >
               {texts.t("add", { what: what ? texts.word(what) : "" })}
             </SecondaryButton>

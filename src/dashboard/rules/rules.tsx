@@ -1,8 +1,9 @@
+import { newItemId } from "#office/settings/shared/item-id";
 import { type Option, Select } from "../parts/controls.tsx";
 import "./rules.css";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "#base/readings/kind";
-import { itemName, mappingOf, withValue } from "#base/settings/values";
+import { mappingOf, withValue } from "#base/settings/values";
 import { adviceIn, READY_RULES } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import { useForm } from "../forms/form-context.ts";
@@ -48,7 +49,10 @@ export function Rules({ schema, path, value, change }: ListProps) {
   const ready = Object.entries(READY_RULES).filter(
     ([name, rule]) => !(name in rules) && ("say" in rule || kinds.includes(rule.switch)),
   );
-  const addOwn = () => add(itemName(Date.now(), Math.random()), { kind: "co2", above: 1_000 });
+  const addOwn = () => {
+    const rule = { kind: "co2", above: 1_000 } as const;
+    add(newItemId(rule, rules, { next: Math.random }), rule);
+  };
 
   return (
     <div class="rules">

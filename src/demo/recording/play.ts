@@ -2,13 +2,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { groupBy } from "#base/group-by";
 import { isHistoryKind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { newDeviceId } from "#office/devices/changes";
 import { bucketOf, toSteps } from "#office/history/storage/bucket";
 import { type DemoPi, writeSeries } from "../past.ts";
 import type { PiProcess } from "../pi-process.ts";
 import { addAdministrator } from "../play-office.ts";
 import type { Recording } from "./recording.ts";
-import { type Track, valueAt } from "./tracks.ts";
+import { numberedId, type Track, valueAt } from "./tracks.ts";
 
 const READING_MS = 5 * SECOND_MS;
 
@@ -18,7 +17,7 @@ export function recordedPlaces({ tracks }: Recording, count: number) {
   const stems: string[] = [];
   return Array.from({ length: count }, (_, at) => {
     const room = rooms[at % rooms.length] ?? "";
-    const stem = newDeviceId(room, stems);
+    const stem = numberedId(room, stems);
     stems.push(stem);
     return { name: `${stem}-pi`, rooms: [room] };
   });

@@ -2,9 +2,10 @@ import { groupBy } from "#base/group-by";
 import { isBooleanKind, type Kind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { freshMs } from "#base/readings/validity";
+import { idStem } from "#base/text/readable-id";
 import { roomKey } from "#base/text/room-name";
 import { MINUTE_MS, type Millis } from "#base/time/time";
-import { newDeviceId } from "#office/devices/changes";
+import { RESERVED_DEVICE_IDS } from "#office/devices/changes";
 import { HOLD_MS_MAX } from "#office/history/readings";
 import { combinedValue } from "#office/rooms/room-rule";
 import type { RecordedRow } from "./rows.ts";
@@ -44,7 +45,7 @@ export function tracksOf(rows: readonly RecordedRow[]): readonly Track[] {
         .replace(/[\p{C}\s]+/gu, " ")
         .slice(-DEVICE_NAME_LENGTH_MAX)
         .trim();
-      const sensor = { id: newDeviceId(name, ids), name, room, roomName };
+      const sensor = { id: numberedId(name, ids), name, room, roomName };
       ids.push(sensor.id);
 
       for (const [kind, ofKind] of groupBy(own, (row) => row.kind)) {
@@ -55,6 +56,15 @@ export function tracksOf(rows: readonly RecordedRow[]): readonly Track[] {
     }
   }
   return tracks;
+}
+
+/** Returns `desk`, or `desk-2` if that is taken, so that a recording always gets the same IDs. */
+export function numberedId(name: string, takenIds: readonly string[]): string {
+  const taken = new Set([...RESERVED_DEVICE_IDS, ...takenIds]);
+  const stem = idStem(name);
+  let id = stem;
+  for (let count = 2; taken.has(id); count++) id = `${stem}-${count}`;
+  return id;
 }
 
 /** Sorts points by time. Those of the same time are combined like the sensors of a room. */

@@ -6,6 +6,7 @@ import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
+import { isCalled } from "#base/text/readable-id";
 import { HOUR_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
@@ -44,7 +45,7 @@ export class Actuators {
     const all = this.all().filter((one) => one.room === room);
     const [first, second] =
       (["actuator", "name", "kind"] as const)
-        .map((field) => all.filter((one) => one[field].toLowerCase() === actuator.toLowerCase()))
+        .map((field) => all.filter((one) => isCalled(one[field], actuator)))
         .find((found) => found.length > 0) ?? [];
     if (first !== undefined && second === undefined) return ok(first);
     const known = all.map((one) => `${one.actuator} (${one.kind})`).join(", ");

@@ -1,14 +1,11 @@
 // Builds the changes of devices.
 
 import type { Change } from "#base/change";
-import { roomKey } from "#base/text/room-name";
 import { takePassword } from "#firmware-bridge/actuators/url-password";
 import type { DeviceSettings } from "./schemas.ts";
 
 /** The dashboard adds devices at `#/devices/new`, and Valibot drops the others from records. */
 export const RESERVED_DEVICE_IDS: readonly string[] = ["new", "constructor", "prototype"];
-/** Leaves room for a number. */
-const ID_STEM_LENGTH_MAX = 32;
 
 /** Adds a device, or replaces all its settings. */
 export function deviceChange(id: string, settings: DeviceSettings): Change {
@@ -52,14 +49,4 @@ export function removalChanges(id: string): Change[] {
 /** Gives all devices of a Pi to the one that replaces it. */
 export function successorChange(pi: string, successor: string): Change {
   return { key: `successor/${pi}`, value: successor };
-}
-
-/** The id for a new device, made from its name: `heater`, or `heater-2` if that is taken. */
-export function newDeviceId(name: string, takenIds: Iterable<string>): string {
-  const taken = new Set([...RESERVED_DEVICE_IDS, ...takenIds]);
-  const cut = roomKey(name).replaceAll(".", "-").slice(0, ID_STEM_LENGTH_MAX);
-  const stem = cut.replace(/[-_]+$/, "") || "device";
-  let id = stem;
-  for (let count = 2; taken.has(id); count++) id = `${stem}-${count}`;
-  return id;
 }

@@ -77,6 +77,11 @@ export function wasEverAdopted(replica: Replica, id: string): boolean {
   return deviceTable.winner(replica, deviceTable.entryKey(id)) !== undefined;
 }
 
+/** Whether a device has this ID, or had it before it was deleted. */
+export function isDeviceIdTaken(replica: Replica, id: string): boolean {
+  return officeDevices(replica).has(id) || wasEverAdopted(replica, id);
+}
+
 function usedAs({ device }: DiscoveredDevice, id: string): Device | undefined {
   if (device?.role !== "sensor") return undefined;
   return { ...device, id, config: { ...device.config, name: id }, isAdopted: false };

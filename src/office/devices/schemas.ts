@@ -109,11 +109,12 @@ export const newDeviceBody = v.pipe(
   v.looseObject({
     device_id: optionalField(
       v.string(),
-      "The ID for the new device. By default, the ID is derived from the name.",
+      "The ID for the new device. By default, the ID is the name with a random suffix, such as " +
+        "`desk-x7k2`.",
     ),
     ...deviceFields,
   }),
-  v.examples([EXAMPLE_DEVICE]),
+  v.examples([{ device_id: "desk", ...EXAMPLE_DEVICE }]),
 );
 
 export const devicePatchBody = v.pipe(

@@ -5,7 +5,6 @@ import { parseNodeId } from "#base/id";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import {
   isMapping,
-  itemName,
   mappingOf,
   patchBetween,
   secretHint,
@@ -129,8 +128,7 @@ function changedSettings(context: FeatureContext, settings: Values, unlisted: Un
   };
   const before = unlisted === "remove" ? within(now.values, settings) : items;
 
-  const newName = itemName(context.clock.wallMs(), context.random.next());
-  return settingChanges(now, patchBetween(before, settings) ?? {}, newName);
+  return settingChanges(now, patchBetween(before, settings) ?? {}, context.random);
 }
 
 /** The part of a mapping whose keys another mapping has too. */

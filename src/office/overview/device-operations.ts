@@ -2,15 +2,11 @@
 
 import * as v from "valibot";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
+import { newId } from "#base/text/readable-id";
 import { described, textParameter } from "#feature/fields";
 import { type Call, type Operation, operation, Refused } from "#feature/operation";
-import {
-  enteredDeviceChanges,
-  newDeviceId,
-  RESERVED_DEVICE_IDS,
-  removalChanges,
-} from "../devices/changes.ts";
-import { officeDevices } from "../devices/devices.ts";
+import { enteredDeviceChanges, RESERVED_DEVICE_IDS, removalChanges } from "../devices/changes.ts";
+import { isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import {
   deviceDetails,
@@ -62,10 +58,11 @@ export const deviceWriteOperations: readonly Operation[] = [
       422: INVALID,
     },
     run: (call) => {
-      const devices = officeDevices(call.context.replica);
+      const { replica, random } = call.context;
+      const isTaken = (id: string) => isDeviceIdTaken(replica, id);
       // Some platforms have a setting that is called `id`, so the device's own is `device_id`.
-      const { device_id: id = newDeviceId(call.body.name, devices.keys()), ...given } = call.body;
-      if (devices.has(id)) {
+      const { device_id: id = newId(call.body.name, random, isTaken), ...given } = call.body;
+      if (officeDevices(replica).has(id)) {
         throw new Refused(409, `A device with the ID "${id}" already exists. Choose another ID.`);
       }
       return saveDevice(call, id, given);

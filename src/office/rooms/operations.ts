@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import { valueAndAge } from "#base/readings/measurement";
+import { isCalled } from "#base/text/readable-id";
 import { type Caller, meets } from "#feature/caller";
 import {
   kindParameter,
@@ -176,6 +177,12 @@ function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Calle
       404,
       `There is no push sensor called "${idOrName}". Ask an administrator for the sensor's ID.`,
     );
+  }
+
+  const namesakes = pushed.all().filter(({ name }) => isCalled(name, idOrName));
+  if (namesakes.length > 1) {
+    const choices = namesakes.map(({ id }) => id).join(", ");
+    throw new Refused(422, `Several sensors have this name. Use one of their IDs: ${choices}.`);
   }
 
   const ids = pushed.all().map(({ id }) => id);

@@ -1,10 +1,13 @@
 import * as v from "valibot";
+import { SeededRandom } from "#base/random";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "#base/readings/kind";
+import { newId } from "#base/text/readable-id";
+import { hashOf } from "#base/text/room-name";
 import { list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
-import { newDeviceId } from "../devices/changes.ts";
-import { officeDevices } from "../devices/devices.ts";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
 import {
   allDiscovered,
   type DiscoveredDevice,
@@ -76,8 +79,7 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
       // A thermometer that was moved to another Pi keeps its id and its settings.
       const isMoved = former?.config.platform === "w1" && device?.config.platform === "w1";
       return {
-        id:
-          former === undefined || isMoved ? discovered.id : newDeviceId(discovered.id, all.keys()),
+        id: former === undefined || isMoved ? discovered.id : alternativeId(discovered, replica),
         pi,
         role: device?.role ?? "sensor",
         what,
@@ -92,4 +94,13 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
       };
     },
   );
+}
+
+/**
+ * Returns the ID for a discovered device whose usual ID belongs to another device. The suffix is
+ * derived from the hardware, so that every request and every Pi lists the device under the same ID.
+ */
+function alternativeId({ id, what, where }: DiscoveredDevice, replica: Replica): string {
+  const random = new SeededRandom(Number.parseInt(hashOf(`${what} ${where}`), 36));
+  return newId(id, random, (candidate) => isDeviceIdTaken(replica, candidate));
 }

@@ -2,7 +2,7 @@
 // sensor too, and reports the values itself. A Pi drops a value of which another has a newer one.
 
 import type { Service } from "#base/service";
-import { roomKey } from "#base/text/room-name";
+import { isCalled } from "#base/text/readable-id";
 import { SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
@@ -42,14 +42,15 @@ export class PushedSensors implements Service {
     return [...officeDevices(this.devices.context.replica).values()].filter(isPushed);
   }
 
-  /** The push sensor with this id, or else with this name. This Pi's own comes first. */
+  /** The push sensor with this id, or else the only one with this name on this Pi or anywhere. */
   find(idOrName: string): Device | undefined {
     const { replica, self } = this.devices.context;
     const withId = officeDevices(replica).get(idOrName);
     if (isPushed(withId)) return withId;
 
-    const named = this.all().filter(({ name }) => roomKey(name) === idOrName);
-    return named.find(({ pi }) => pi === self) ?? (named.length === 1 ? named[0] : undefined);
+    const named = this.all().filter(({ name }) => isCalled(name, idOrName));
+    const own = named.filter(({ pi }) => pi === self);
+    return [own, named].find((candidates) => candidates.length === 1)?.[0];
   }
 
   /** Resolves when this Pi can take the readings of these sensors. */

@@ -1,21 +1,24 @@
 // Turns a patch of the settings into changes of their rows.
 
 import type { Change } from "#base/change";
+import { groupBy } from "#base/group-by";
+import type { Random } from "#base/random";
 import { isMapping, mappingOf, type Values } from "#base/settings/values";
+import { newId } from "#base/text/readable-id";
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
+import { itemNoun } from "./shared/item-id.ts";
 import { leavesOf } from "./shared/leaves.ts";
 import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
 
 /**
  * The changes that apply a JSON Merge Patch (RFC 7396) to the settings, one for each key that gets
- * another value. A list for `rules` or `notifications` replaces all items; `newName` starts the
- * names of new ones.
+ * another value. A list for `rules` or `notifications` replaces all items.
  */
 export function settingChanges(
   { values, refused }: Pick<SettingsDocument, "values" | "refused">,
   patch: Values,
-  newName: string,
+  random: Random,
 ): Change[] {
   const shown = new Map(leavesOf(values));
   const stored = [...shown.keys(), ...refused.map(({ key }) => key)];
@@ -25,7 +28,7 @@ export function settingChanges(
     if (given === null || isList) {
       const inside = stored.filter((one) => `${one}.`.startsWith(`${key}.`));
       for (const one of inside) next.set(one, undefined);
-      const items = isList ? named(given, mappingOf(values[key]), newName) : {};
+      const items = isList ? named(given, mappingOf(values[key]), random) : {};
       for (const [one, value] of leavesOf(items, `${key}.`)) next.set(one, merged({}, value));
     } else next.set(key, merged(shown.get(key), given));
   }
@@ -51,16 +54,30 @@ function merged(old: unknown, given: unknown): unknown {
   return Object.fromEntries(fields.filter(([, value]) => value !== null));
 }
 
-/** Equal items keep their names. The others take the names that become free, then new ones. */
-function named(items: readonly unknown[], old: Values, newName: string): Values {
+/**
+ * Gives IDs to the items of a list. An unchanged item keeps its ID. The others count as edits of
+ * the remaining items of their type, in the order of the IDs. Importing a list again therefore
+ * changes nothing, even though its secrets can't be compared here.
+ */
+function named(items: readonly unknown[], old: Values, random: Random): Values {
   const free = new Map(Object.entries(old).map(([name, item]) => [name, JSON.stringify(item)]));
   const kept = items.map((item) => {
     const json = JSON.stringify(item);
     const [same] = [...free].find(([, one]) => one === json) ?? [];
     return same !== undefined && free.delete(same) ? same : undefined;
   });
-  const names = [...free.keys()].filter((name) => `rules.${name}` !== FIRST_RULE_KEY).sort();
-  const nameAt = (at: number) =>
-    kept[at] ?? names.shift() ?? `${newName}-${String(at).padStart(3, "0")}`;
-  return Object.fromEntries(items.map((item, at) => [nameAt(at), item]));
+
+  const result = Object.fromEntries(kept.flatMap((name, at) => (name ? [[name, items[at]]] : [])));
+  const changed = items.filter((_, at) => kept[at] === undefined);
+  const freeNames = [...free.keys()].filter((name) => `rules.${name}` !== FIRST_RULE_KEY);
+  for (const [noun, alike] of groupBy(changed, itemNoun)) {
+    const names = freeNames.filter((name) => itemNoun(old[name]) === noun).sort();
+    const isTaken = (id: string) => id in old || names.includes(id);
+    const reusedCount = names.length;
+    while (names.length < alike.length) names.push(newId(noun, random, isTaken));
+
+    const ordered = [...names.slice(0, reusedCount), ...names.slice(reusedCount).sort()];
+    for (const [at, item] of alike.entries()) result[ordered[at] as string] = item;
+  }
+  return result;
 }

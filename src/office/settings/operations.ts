@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
-import { itemName, mappingOf, type Values } from "#base/settings/values";
+import { mappingOf, type Values } from "#base/settings/values";
 import { meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
@@ -14,6 +14,7 @@ import {
   settingsFormSchema,
   settingsSchema,
 } from "./schemas.ts";
+import { newItemId } from "./shared/item-id.ts";
 import { settingsDocument } from "./view.ts";
 
 const INVALID = "A value is invalid, so nothing was changed. See the `errors` field for details.";
@@ -72,7 +73,10 @@ export const settingsOperations: readonly Operation[] = [
     returns: ruleSchema,
     location: ({ id }) => `/v1/rules/${id}`,
     answers: { 201: "The new rule.", 422: INVALID },
-    run: (call) => saveRule(call, newItemName(call), call.body),
+    run: (call) => {
+      const rules = mappingOf(settingsFor(call).values.rules);
+      return saveRule(call, newItemId(call.body, rules, call.context.random), call.body);
+    },
   }),
   operation({
     at: "GET /v1/rules/{id}",
@@ -110,11 +114,7 @@ function settingsFor({ caller, context }: Call): SettingsDocument {
 }
 
 function applyPatch(call: Call, patch: Values): Promise<void> {
-  return call.caller.change(settingChanges(settingsFor(call), patch, newItemName(call)));
-}
-
-function newItemName({ context: { clock, random } }: Call): string {
-  return itemName(clock.wallMs(), random.next());
+  return call.caller.change(settingChanges(settingsFor(call), patch, call.context.random));
 }
 
 function rulesFor(call: Call): RuleDocument[] {

@@ -1,4 +1,4 @@
-import { itemName } from "#base/settings/values";
+import { newId } from "#base/text/readable-id";
 import { meets } from "#feature/caller";
 import { type Operation, operation, Refused } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -32,8 +32,8 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     body: rolloutBody,
     returns: updatesSchema,
     answers: { 202: "The rollout has started." },
-    run: async ({ body, caller, context: { clock, random } }, running) => {
-      await caller.change([updateChange(body.version, itemName(clock.wallMs(), random.next()))]);
+    run: async ({ body, caller, context: { random } }, running) => {
+      await caller.change([updateChange(body.version, newId("update", random))]);
       return running.document();
     },
   }),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { SeededRandom } from "#base/random";
 import { SECOND_MS } from "#base/time/time";
 import type { DeviceDetailsDocument } from "#office/devices/schemas";
 import { passwordTable } from "#office/devices/tables";
@@ -22,9 +23,8 @@ async function labPi(context: TestContext) {
 
 test("a device is added, changed, replaced and removed", async (context) => {
   const { pi, send } = await labPi(context);
-  const added = await send("POST /v1/devices", DESK);
+  const added = await send("POST /v1/devices", { ...DESK, device_id: "desk" });
   assert.deepEqual([added.id, added.room, added.pi], ["desk", "lab", pi.host.id]);
-  assert.equal((await send("POST /v1/devices", DESK)).id, "desk-2");
 
   await send("PATCH /v1/devices/desk", { offsets: { temperature: -1, humidity: 2 } });
   const patched = await send("PATCH /v1/devices/desk", { offsets: { humidity: null } });
@@ -39,12 +39,40 @@ test("a device is added, changed, replaced and removed", async (context) => {
   await assert.rejects(send("DELETE /v1/devices/desk"), { status: 404 });
 });
 
+test("a generated ID is readable, and is never that of a deleted device", async (context) => {
+  const { pi, send } = await labPi(context);
+  const addWithSameLuck = () => {
+    const random = new SeededRandom(1);
+    pi.context.random.next = () => random.next();
+    return send("POST /v1/devices", { ...DESK, name: "Desk (Küche)" });
+  };
+
+  const first = await addWithSameLuck();
+  assert.match(first.id, /^desk-kuche-\w{4}$/);
+  await send(`DELETE /v1/devices/${first.id}`);
+  assert.notEqual((await addWithSameLuck()).id, first.id);
+
+  for (const name of ["v1.2", "Prototype", "温度", `${"a".repeat(31)} b`]) {
+    assert.equal((await send("POST /v1/devices", { ...DESK, name })).name, name);
+  }
+});
+
+test("a script can use a sensor's name, unless two sensors share it", async (context) => {
+  const { send } = await labPi(context);
+  const reading = { sensor: "desk", kind: "temperature", value: 20 };
+  await send("POST /v1/devices", DESK);
+  await send("POST /v1/readings", reading);
+
+  await send("POST /v1/devices", DESK);
+  await assert.rejects(send("POST /v1/readings", reading), /desk-\w{4}, desk-\w{4}/);
+});
+
 test("a device names its Pi and its room, and keeps its Pi when it is replaced", async (context) => {
   const { office, pi, send } = await labPi(context);
   const hall = await office.add("hall-pi", "hall");
   await office.run(10 * SECOND_MS);
 
-  const added = await send("POST /v1/devices", { ...DESK, pi: "hall-pi", room: "Sala Três" });
+  const added = await send("PUT /v1/devices/desk", { ...DESK, pi: "hall-pi", room: "Sala Três" });
   assert.equal(added.pi, hall.host.id);
   assert.equal((await pi.call<RoomDocument>(`GET /v1/rooms/${added.room}`)).name, "Sala Três");
 
@@ -63,7 +91,7 @@ test("a password in a URL becomes the device's password, also in an import", asy
     assert.equal(passwordTable.get(pi.context.replica, "lamp"), password);
   };
 
-  await send("POST /v1/devices", lamp("a%2Fb@c"));
+  await send("PUT /v1/devices/lamp", lamp("a%2Fb@c"));
   await assertStored("a/b@c");
 
   await send("PUT /v1/devices/lamp", lamp("{password}"));
@@ -78,7 +106,7 @@ test("a password stays until it is deleted, and no response shows it", async (co
   const stored = () => passwordTable.get(pi.context.replica, "heater");
 
   const responses = [
-    await send("POST /v1/devices", { ...PLUG, password: "hush-hush" }),
+    await send("PUT /v1/devices/heater", { ...PLUG, password: "hush-hush" }),
     await send("PUT /v1/devices/heater", PLUG),
     await send("PATCH /v1/devices/heater", { name: "Radiator" }),
   ];
@@ -97,7 +125,7 @@ test("a password stays until it is deleted, and no response shows it", async (co
 
 test("only administrators see the settings of a device", async (context) => {
   const { pi, send } = await labPi(context);
-  await send("POST /v1/devices", PLUG);
+  await send("PUT /v1/devices/heater", PLUG);
 
   const seen = await pi.call<DeviceDetailsDocument>("GET /v1/devices/heater", undefined, VISITOR);
   assert.deepEqual([seen.name, seen.settings], ["Heater", undefined]);
@@ -105,7 +133,7 @@ test("only administrators see the settings of a device", async (context) => {
 
 test("a refused device stores nothing, not even its new room", async (context) => {
   const { pi, send } = await labPi(context);
-  await send("POST /v1/devices", MOTION);
+  await send("PUT /v1/devices/door", MOTION);
   const state = async () => ({
     devices: await send("GET /v1/device-settings"),
     rooms: (await pi.call<RoomDocument[]>("GET /v1/rooms")).map(({ room }) => room),
@@ -139,7 +167,7 @@ test("a refused device stores nothing, not even its new room", async (context) =
 
 test("a key called __proto__ is never stored with a device", async (context) => {
   const { pi, send } = await labPi(context);
-  await send("POST /v1/devices", DESK);
+  await send("PUT /v1/devices/desk", DESK);
 
   const ignored = await send("PATCH /v1/devices/desk", JSON.parse('{"__proto__":{"room":"x"}}'));
   assert.deepEqual(ignored.settings, { ...DESK, pi: pi.host.id });
@@ -150,7 +178,7 @@ test("a key called __proto__ is never stored with a device", async (context) => 
 
 test("If-Match notices a changed setting of a device, but not a new reading", async (context) => {
   const { pi, send } = await labPi(context);
-  await send("POST /v1/devices", DESK);
+  await send("PUT /v1/devices/desk", DESK);
   const { port } = await serve(context, { pi });
   const { etag = "" } = (await ask(port, "/v1/devices/desk", { as: "administrator" })).headers;
   const conditional = { from: "socket", headers: { "if-match": etag } } as const;

@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
-import {
-  deviceChange,
-  newDeviceId,
-  removalChanges,
-  successorChange,
-} from "#office/devices/changes";
+import { deviceChange, removalChanges, successorChange } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { calibrated } from "#office/devices/shared/calibration";
 import type { ReadingDocument } from "#office/rooms/schemas";
@@ -65,13 +60,6 @@ test("a Pi that replaces another one serves its devices", async (context) => {
   await settle();
   assert.equal((await devices())[0]?.served_by, hall.host.id);
   await hall.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 21 });
-});
-
-test("an id is made from the name, and is not taken yet", () => {
-  assert.equal(newDeviceId("Heater (Küche)", []), "heater-kuche");
-  assert.equal(newDeviceId("Prototype", []), "prototype-2");
-  assert.equal(newDeviceId("v1.2", ["v1-2", "v1-2-2"]), "v1-2-3");
-  assert.equal(newDeviceId(`${"a".repeat(31)} b`, []), "a".repeat(31));
 });
 
 test("one wild temperature from a script is ignored only if it could start a device", async (context) => {

@@ -24,7 +24,7 @@ test("a room shows its chosen sensor until the choice is deleted", async (contex
   const shown = async () =>
     (await pi.call<RoomDocument>("GET /v1/rooms/lab")).readings.temperature?.value;
   for (const [sensor, value] of Object.entries({ desk: 20, door: 24 })) {
-    await pi.call("POST /v1/devices", { platform: "push", name: sensor });
+    await pi.call(`PUT /v1/devices/${sensor}`, { platform: "push", name: sensor });
     pi.measure(value, { sensor });
   }
 

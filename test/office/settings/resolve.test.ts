@@ -201,8 +201,8 @@ chat:
   const hook = { url: "https://example.com/hook", secret: "s" };
   assert.deepEqual(notifications, [
     { to: "mqtt", topic, username: "", ...all },
-    { to: "webhook", ...hook, ...all, rooms: ["lab"] },
     { to: "slack", ...all },
+    { to: "webhook", ...hook, ...all, rooms: ["lab"] },
   ]);
   assert.deepEqual(chat, {
     people: "named",

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { SeededRandom } from "#base/random";
 import type { Values } from "#base/settings/values";
 import { settingChanges } from "#office/settings/changes";
 import { SharedSettings } from "#office/settings/shared-settings";
@@ -26,7 +27,7 @@ export class SettingsPi extends Site {
 
   /** The reason why an administrator's patch is refused. "" if it is taken. */
   refusal(patch: Values): string {
-    const changes = settingChanges(this.view(), patch, "new");
+    const changes = settingChanges(this.view(), patch, new SeededRandom(1));
     for (const { key, value } of changes) {
       const parsed = settingsTable.parse(key, JSON.stringify(value));
       if (!parsed.ok) return parsed.error.detail;

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { unknownName } from "#base/text/nearest";
+import { isCalled } from "#base/text/readable-id";
 import { allDeviceSettingsSchema, deviceSchema } from "#office/devices/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
 import { roomSchema } from "#office/rooms/schemas";
@@ -17,7 +18,7 @@ export const settingsOf = (cli: Cli) => cli.api.get("/v1/device-settings", allDe
 
 /** The item with this id, else the one with this name. Throws an ExitError with a guess. */
 export function named<T extends Named>(all: readonly T[], wanted: string, what: string): T {
-  const same = all.filter(({ name }) => name.toLowerCase() === wanted.toLowerCase());
+  const same = all.filter(({ name }) => isCalled(name, wanted));
   const found = all.find(({ id }) => id === wanted) ?? (same.length === 1 ? same[0] : undefined);
   if (found !== undefined) return found;
   const ids = same.map(({ id }) => id).join(" or ");
@@ -38,6 +39,12 @@ export async function deviceOf(cli: Cli, wanted: string) {
   const all = Object.entries(await settingsOf(cli));
   const devices = all.map(([id, settings]) => ({ id, name: settings.name, settings }));
   return named(devices, wanted, "device");
+}
+
+/** The ID of the device with this name. Any other text may be the ID of a removed device. */
+export async function recordedDeviceId(cli: Cli, wanted: string): Promise<string> {
+  const all = await devicesOf(cli);
+  return all.some(({ name }) => isCalled(name, wanted)) ? named(all, wanted, "device").id : wanted;
 }
 
 /** The keys of all rooms, including those that are not listed yet because they have no values. */

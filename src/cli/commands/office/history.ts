@@ -15,13 +15,14 @@ import type { Cli } from "../../cli.ts";
 import { localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames, typedRoom } from "../../room-names.ts";
+import { recordedDeviceId } from "../devices/named.ts";
 
 export const commands = {
   history(command, run) {
     apiCommand(command, { example: "watercooler history meeting-room temperature --since 7d" })
       .argument(
         "[room]",
-        "the name of the room, or a device ID if you add --device (default: all rooms)",
+        "the name of the room, or of a device if you add --device (default: all rooms)",
       )
       .argument("[kind]", "the kind of reading, such as temperature or humidity")
       .option("--device", "show the history of a device instead of a room")
@@ -75,7 +76,7 @@ async function history(
 
   const span = queryOf(kind, options);
   const query = new URLSearchParams();
-  if (room && options.device) query.set("device", room);
+  if (room && options.device) query.set("device", await recordedDeviceId(cli, room));
   else if (room) query.set("room", await typedRoom(cli, room));
 
   const path = `/v1/history?${new URLSearchParams([...query, ...span])}`;

@@ -5,14 +5,23 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
-import { patchBetween, SECRET_NAME, type Values, valueAt, withValue } from "#base/settings/values";
+import {
+  mappingOf,
+  patchBetween,
+  SECRET_NAME,
+  type Values,
+  valueAt,
+  withValue,
+} from "#base/settings/values";
 import { nearest } from "#base/text/nearest";
 import { SCHEMA_BY_KEY } from "#config/office-schema";
 import { parseText } from "#config/yaml-text";
 import { testResultSchema } from "#integrations/schemas";
 import { type SettingsDocument, settingsSchema } from "#office/settings/schemas";
+import { itemNoun } from "#office/settings/shared/item-id";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { named } from "../devices/named.ts";
 import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
 
 export const commands = {
@@ -27,7 +36,7 @@ export const commands = {
     ).action(run(set));
     action(
       "test <name>",
-      "send a test notification to the destination with this name",
+      "send a test notification to a destination, given its ID or its type (such as webhook)",
       "facilities",
     ).action(run(test));
     action("edit", "edit the settings in your text editor").action(run(edit));
@@ -93,7 +102,12 @@ async function set(cli: Cli, key: string, words: readonly string[]): Promise<voi
 }
 
 async function test(cli: Cli, name: string): Promise<void> {
-  const path = `/v1/notifications/${encodeURIComponent(name)}/test`;
+  const stored = Object.entries(mappingOf((await allSettings(cli)).values.notifications));
+  const destinations = stored.map(([id, item]) => ({ id, name: itemNoun(item) }));
+  // Only administrators can see the destinations. The Pi explains that to everyone else.
+  const id = destinations.length > 0 ? named(destinations, name, "destination").id : name;
+
+  const path = `/v1/notifications/${encodeURIComponent(id)}/test`;
   const sent = cli.api.checked(path, await cli.api.send("POST", path), testResultSchema);
   if (!sent.delivered)
     throw new ExitError(EXIT.failed, `The test notification failed: ${sent.answer}`);

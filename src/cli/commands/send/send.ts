@@ -36,7 +36,7 @@ export const commands = {
       .option("--unit <unit>", "the unit for lines that don't specify one")
       .option(
         "--sensor <id>",
-        "the ID of the sensor, which is added if it doesn't exist (default: script-ROOM)",
+        "the ID or name of the sensor, which is added if it doesn't exist (default: script-ROOM)",
       )
       .action(run((cli) => send(cli, command.args, command.opts())));
   },

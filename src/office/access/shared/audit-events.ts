@@ -267,13 +267,24 @@ function setting({ key, deleted, before, now, old }: Told, words: Wording): stri
   const from = quoted(old.value);
   const to = quoted(now.value);
 
-  if (!path.startsWith("rules.")) {
+  const [section, id = "", field] = path.split(".");
+  if (section === "notifications" && field === "to" && (deleted || before === null)) {
+    return words.say(deleted ? "destination-removed" : "destination-added", { from, to });
+  }
+  if (section !== "rules") {
     const figures = { setting: reader.setting(path), from, to };
     return words.say(deleted ? "setting-reset" : "setting", figures);
   }
 
-  const name = nameOfRoomKey(path.slice("rules.".length));
-  if (deleted || now.value === null) return words.say("rule-removed", { name });
+  const isRemoved = deleted || now.value === null;
+  // A generated ID would tell the reader nothing.
+  if (id.startsWith("rule-")) {
+    if (isRemoved) return words.say("unnamed-rule-removed", { from });
+    return words.say(before === null ? "unnamed-rule-added" : "unnamed-rule", { from, to });
+  }
+
+  const name = nameOfRoomKey(id);
+  if (isRemoved) return words.say("rule-removed", { name });
   return words.say(before === null ? "rule-added" : "rule", { name, from, to });
 }
 

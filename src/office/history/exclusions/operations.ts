@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
+import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
 import { zonedText } from "#base/time/zoned-text";
 import type { FeatureContext } from "#feature/feature";
@@ -85,9 +86,7 @@ function knownDevice(text: string, { replica }: FeatureContext, history: History
   const recorded = new Set(history.days.series().map(({ sensor }) => deviceOfSensor(sensor)));
   if (devices.has(text) || recorded.has(text)) return text;
 
-  const named = [...devices.values()].filter(
-    ({ name }) => name.toLowerCase() === text.toLowerCase(),
-  );
+  const named = [...devices.values()].filter(({ name }) => isCalled(name, text));
   const [first, second] = named;
   if (first !== undefined && second === undefined) return first.id;
   if (second !== undefined) {

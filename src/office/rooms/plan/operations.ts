@@ -2,7 +2,7 @@
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";
-import { itemName } from "#base/settings/values";
+import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
 import { pictureChanges, pictureSlot, placeChange } from "../changes.ts";
@@ -56,7 +56,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
       422: "The picture is empty, too large, or not valid base64.",
     },
     run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
-      const { replica, clock, random } = context;
+      const { replica, random } = context;
       const bytes = decodePicture(data);
       const slot = pictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
       if (slot === undefined) {
@@ -66,7 +66,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
         );
       }
 
-      const picture = { slot, id: itemName(clock.wallMs(), random.next()), floor, type };
+      const picture = { slot, id: newId("plan", random), floor, type };
       await caller.change(pictureChanges(picture, bytes));
       return picture;
     },

@@ -1,0 +1,14 @@
+import type { Random } from "#base/random";
+import { mappingOf, type Values } from "#base/settings/values";
+import { newId } from "#base/text/readable-id";
+
+/** Returns what an item of `rules` or `notifications` is, such as "rule" or "webhook". */
+export function itemNoun(item: unknown): string {
+  const { to } = mappingOf(item);
+  return typeof to === "string" ? to : "rule";
+}
+
+/** Returns an ID such as `webhook-x7k2` for a new rule or destination, given the others by ID. */
+export function newItemId(item: unknown, others: Values, random: Random): string {
+  return newId(itemNoun(item), random, (id) => id in others);
+}
