@@ -547,7 +547,11 @@ until status=$(watercooler status 2>/dev/null); do
     stop "Watercooler is installed, but it failed to start." \
       "To find out why, run: sudo journalctl -u watercooler -n 20"
   # An earlier message may still be there in the first seconds.
-  case "$waiting" in "This Pi has not joined an office yet"*) [ "$left" -gt $((WAIT_S - 3)) ] || left=0 ;; esac
+  case "$waiting" in
+    "This Pi has not joined an office yet"* | "This Pi has been removed"*)
+      [ "$left" -gt $((WAIT_S - 3)) ] || left=0
+      ;;
+  esac
   if [ "$left" -le 0 ]; then
     status="Watercooler is installed, but it isn't ready yet. $waiting"
     break

@@ -19,6 +19,8 @@ export interface ApiOptions {
   readonly facts: AccessFacts;
   /** Holds requests back until the features run. Without it, requests are served at once. */
   readonly gate?: RequestGate | undefined;
+  /** Whether this Pi was removed from its office. All requests then get the removal notice. */
+  isRemoved?(): boolean;
 }
 
 export interface HttpsListener {

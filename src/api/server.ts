@@ -118,6 +118,11 @@ export class ApiServer implements Service {
     destroyAll();
   }
 
+  /** Closes the live sockets for good, so that open dashboards turn to another Pi. */
+  stopLiveUpdates(): void {
+    this.live?.stop();
+  }
+
   /** Opens the socket file for commands, for this user only. The node also works without it. */
   private async openPrivate(app: ApiApp): Promise<void> {
     const { dataDir, context } = this.options;

@@ -50,7 +50,6 @@ export interface OpenedMesh {
   readonly transport: ConnectionTransport;
   readonly discovery: DiscoverySources;
   readonly persistence: Persistence;
-  readonly admissions: Admissions;
   readonly addresses: () => readonly Address[];
   readonly hardware?: Hardware;
 }
@@ -137,7 +136,6 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     transport,
     discovery,
     persistence,
-    admissions,
     addresses,
     ...(ports.hardware && { hardware: ports.hardware }),
   };

@@ -5,7 +5,6 @@ import type { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
 import type { Fault } from "#base/problems/fault";
 import { err, ok, type Result } from "#base/result";
-import type { Service } from "#base/service";
 import type { Millis } from "#base/time/time";
 import type { Config } from "#config/config";
 import { certificateFaults } from "#config/https-certificate";
@@ -16,7 +15,6 @@ import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { officeHostNames } from "#mesh/discovery/records";
 import type { MeshDriver } from "#mesh/driver";
 import { ONLY } from "#mesh/tables/keys";
-import { REMOVED } from "#mesh/tables/table";
 import { accessFeature } from "#office/access/feature";
 import { networkFeature } from "#office/network/feature";
 import type { Network } from "#office/network/network";
@@ -31,6 +29,7 @@ import { accessFacts } from "./access-facts.ts";
 import { diskFaults } from "./disk-space.ts";
 import { FEATURES } from "./features.ts";
 import { withFreePorts } from "./free-ports.ts";
+import { NodeLifecycle } from "./lifecycle.ts";
 import { NeighbourCheck } from "./neighbour-check.ts";
 import { addressFeature } from "./office-address.ts";
 import { type NodeData, openData } from "./open-data.ts";
@@ -81,28 +80,19 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
 
   const config = given.isAdHoc ? await withFreePorts(given, ports.log) : given;
   const opened = openMesh(config, data.value, ports);
+  const { mesh, counters, self } = opened.context;
   watchForRemoval(config, data.value, opened);
-  if (opened.context.mesh.isForgotten) {
-    ports.refused?.();
-    data.value.store.close();
-    return err(REMOVED);
-  }
+  if (data.value.membership.removed || mesh.isForgotten) mesh.leaveAsRemoved();
+
   const { services, api, officeUrl, network, working, isInHealthCheck, setupLink } =
     await createNode(config, ports, data.value, opened);
-  const started: Service[] = [];
-  const stop = async () => {
-    for (const service of started.splice(0).reverse()) await service.stop?.();
-  };
+  const stop = () => services.stop();
   try {
-    for (const service of services) {
-      started.push(service);
-      await service.start?.();
-    }
+    await services.start();
   } catch (error) {
     await stop();
     return err((error as Error).message);
   }
-  const { mesh, counters, self } = opened.context;
   return ok({
     id: self,
     apiAddresses: api.addresses(),
@@ -114,15 +104,17 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     working,
     isInHealthCheck,
     setupLink,
-    storeAskedMs: () => opened.persistence.lastFlushMs,
+    // A removed Pi has nothing more to save, which must not look like a hang to the watchdog.
+    storeAskedMs: () =>
+      mesh.isForgotten ? ports.clock.monotonicMs() : opened.persistence.lastFlushMs,
     core: { node: mesh, counters },
     stop,
   });
 }
 
 /**
- * Records this Pi's removal in its membership file. That lets the installer and `watercooler join`
- * see that the Pi is free to join again, without opening the store.
+ * Records this Pi's removal in its membership file. This keeps the Pi stopped after a restart, and
+ * tells the installer and `watercooler join` that the Pi is free to join again.
  */
 function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: OpenedMesh): void {
   const { mesh, log } = context;
@@ -136,7 +128,6 @@ function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: Opene
     }
   };
 
-  record();
   mesh.onOverlay(record);
 }
 
@@ -165,7 +156,6 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     openBroker: new BrokerConnection(mqtt).open,
     joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
   });
-  context.run(opened.admissions);
   context.run(new NeighbourCheck(context));
   context.run({
     start: () => publishZone(context),
@@ -188,28 +178,35 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     context,
     facts: accessFacts(context),
     gate,
+    isRemoved: () => mesh.isForgotten,
   });
-  const services: readonly Service[] = [
+  const always = [
     { stop: () => data.store.close() },
     ...before,
     { stop: () => mesh.stop() },
     // If the API's port is in use, systemd restarts the node every few seconds. It must fail before
     // it joins the mesh and writes to the disk.
     api,
+  ];
+  const whileMember = [
+    // Requests that are waiting must be refused even if the node never finishes starting.
+    { stop: () => gate.stop() },
     { start: () => mesh.start() },
     { start: () => ports.writeFirstRows?.(context) },
     ...after,
+    { stop: () => api.stopLiveUpdates() },
     gate,
   ];
+  const services = new NodeLifecycle(context, { always, whileMember });
   const network = context.use(networkFeature);
-  const working = () => workingParts(context);
+  const working = () => (mesh.isForgotten ? [] : workingParts(context));
   const isInHealthCheck = () =>
     context.use(updatesFeature).updates.status?.health_check?.version === ports.version;
   const setupLink = () => context.use(accessFeature).setup.link();
   return {
     services,
     api,
-    officeUrl: context.officeUrl,
+    officeUrl: () => (mesh.isForgotten ? undefined : context.officeUrl()),
     network,
     working,
     isInHealthCheck,

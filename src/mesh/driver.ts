@@ -8,6 +8,7 @@ import type { Address, NodeId } from "#base/id";
 import type { Log } from "#base/log";
 import { forgetBriefResults } from "#base/once-per";
 import { fault } from "#base/problems/fault";
+import { REMOVED } from "#base/removed";
 import { ok, type Result } from "#base/result";
 import { type Clock, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
@@ -29,7 +30,7 @@ import type { AppliedRemovals, Replica } from "./protocol/replica/replica.ts";
 import type { EntryWriter } from "./protocol/replica/writer.ts";
 import { RegularTasks } from "./regular-tasks.ts";
 import type { Durability, Scrub, StoreFailure } from "./store/port.ts";
-import { REMOVED, type ToWrite, type WriteFailure } from "./tables/table.ts";
+import type { ToWrite, WriteFailure } from "./tables/table.ts";
 import type { TableSet } from "./tables/table-set.ts";
 
 /**
@@ -83,7 +84,7 @@ export class MeshDriver {
   private readonly dialBudget = new DialBudget();
   /** The hello of each connected peer. */
   private readonly hellos = new Map<NodeId, PeerHello>();
-  private wasRefused = false;
+  private hasLeftAsRemoved = false;
   /** For each configured address, the monotonic time at which a node last answered there. */
   private readonly answeredMs = new Map<Address, Millis>();
 
@@ -232,14 +233,6 @@ export class MeshDriver {
     this.incarnations.mergeFormerNow();
   }
 
-  /**
-   * True if this node has no connections, and a peer has refused it as a non-member since it was
-   * last connected.
-   */
-  get isRefused(): boolean {
-    return this.wasRefused && this.hellos.size === 0;
-  }
-
   /** The nodes that this node is currently connected to. */
   get peers(): readonly NodeId[] {
     return [...this.hellos.keys()];
@@ -247,7 +240,7 @@ export class MeshDriver {
 
   /** True once this node has been removed from the mesh. It then stops writing and leaves. */
   get isForgotten(): boolean {
-    return this.parts.replica.isRetired(this.parts.self);
+    return this.hasLeftAsRemoved || this.parts.replica.isRetired(this.parts.self);
   }
 
   /** True once this process has yielded to a clone. It then stops writing and leaves. */
@@ -349,7 +342,6 @@ export class MeshDriver {
       case "up": {
         this.dialer.onConnected(event.peer, event.remote);
         this.hellos.set(event.peer, event.hello);
-        this.wasRefused = false;
         const addresses = reachableAddresses(event.hello.addresses, event.remote);
         const peer = { id: event.peer, addresses };
         this.dialBudget.confirm(peer);
@@ -361,11 +353,12 @@ export class MeshDriver {
       case "down":
         this.hellos.delete(event.peer);
         counters.add("watercooler_connections_lost_total", event.reason);
+        if (event.reason === "self-removed") return this.leaveAsRemoved();
         if (event.reason === "oversize") this.reportMisbehaviour(event.peer, "oversize");
         return this.enqueue({ type: "connection-down", peer: event.peer });
       case "dial-failed": {
         counters.add("watercooler_dials_failed_total", event.reason);
-        if (event.reason === "not-member") this.wasRefused = true;
+        if (event.reason === "self-removed") return this.leaveAsRemoved();
         // The address did answer. It belongs to this node, or to a node that is already connected.
         if (["self", "replaced"].includes(event.reason)) this.noteAnswer([event.address]);
         const unreachable = this.dialer.onFailed(event.address);
@@ -390,9 +383,9 @@ export class MeshDriver {
     }
   }
 
-  /** True once we no longer process events, because the node stopped or left as a clone. */
+  /** True once we no longer process events, because the node stopped or left the mesh. */
   private get hasEnded(): boolean {
-    return this.stopped || this.incarnations.hasLeft;
+    return this.stopped || this.hasLeftAsRemoved || this.incarnations.hasLeft;
   }
 
   /**
@@ -573,7 +566,10 @@ export class MeshDriver {
   /** Stores new removals and the data that must outlive the removed nodes, and disconnects them. */
   private handleRemovals({ entries, survivors }: AppliedRemovals): void {
     const { self, log, replica, rules } = this.parts;
-    if (this.isForgotten) return this.leaveAsRemoved(survivors.get(self) ?? []);
+    if (this.isForgotten) {
+      this.sendPartingEntries(survivors.get(self) ?? []);
+      return this.leaveAsRemoved();
+    }
 
     this.writeTogether(() => {
       // If two nodes remove each other, some nodes refuse entries from the first and some from the
@@ -596,16 +592,27 @@ export class MeshDriver {
   }
 
   /**
-   * Sends this node's newest entries to its peers, and leaves the mesh. The node may have written
-   * its own removal, and peers can't fetch that entry once the node has left.
+   * Sends a removed node's newest entries to its peers. The node may have written its own removal,
+   * and peers can't fetch that entry once the node has left.
    */
-  private leaveAsRemoved(survivors: readonly Entry[]): void {
-    this.parts.log.write("error", REMOVED);
+  private sendPartingEntries(survivors: readonly Entry[]): void {
     const newest = survivors.toSorted((one, other) => compareDots(one.dot, other.dot));
     for (const entry of newest.slice(-PARTING_ENTRIES_MAX)) {
       const broadcasts = [{ entry, round: 0 }];
       for (const peer of this.peers) this.send(peer, { type: "gossip", broadcasts });
     }
+  }
+
+  /**
+   * Leaves the mesh for good, and ends the tasks of `every`. A node gets here when it receives its
+   * removal, when a member refuses it as removed, and when it starts again after either of those.
+   */
+  leaveAsRemoved(): void {
+    if (this.hasLeftAsRemoved) return;
+
+    this.hasLeftAsRemoved = true;
+    this.parts.log.write("error", REMOVED);
+    this.cancelWake();
     this.saveAll();
     this.leave();
     this.notifyOverlay();
@@ -654,7 +661,7 @@ export class MeshDriver {
   }
 
   private scheduleWake(): void {
-    if (this.stopped) return;
+    if (this.stopped || this.hasLeftAsRemoved) return;
     const nowMs = this.now();
     const overlayMs = this.hasEnded ? Number.POSITIVE_INFINITY : this.parts.overlay.wakeAtMs();
     const atMs = Math.min(overlayMs, this.tasks.latestMs());

@@ -43,8 +43,7 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
     trust: {
       hash: key.hash,
       verify: (entry) => key.verify(entry.origin, signed(entry.body), entry.signature),
-      // A Pi always accepts its own entries. If the others refuse it, it keeps working on its own,
-      // and reports that as a problem.
+      // A Pi always accepts its own entries. If it is no longer a member, the others tell it so.
       admit: (origin, shown) => origin === signer.id || mesh.admits(origin, shown),
       removalIn,
     },

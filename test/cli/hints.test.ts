@@ -37,7 +37,7 @@ test("commands for installed Pis, and other uses of the word, stay", () => {
 
 test("status respells the problems of the user's own node, and no others", () => {
   const problems = ["laptop", "hall"].map((id) =>
-    problemOf(fault("pi-removed"), { subject: { kind: "pi", id, name: id }, room: "" }),
+    problemOf(fault("sd-card-cloned"), { subject: { kind: "pi", id, name: id }, room: "" }),
   );
   const [own, other] = problemList(problems, "C", { id: "laptop", respell: hintsOf(CLONE).local });
 

@@ -96,3 +96,15 @@ test("a stolen Pi is removed with the ticked things that were added through it",
   assert.deepEqual(await listed("/v1/join-codes", "state"), ["revoked"]);
   assert.deepEqual(await listed("/v1/members", "name"), ["lab"]);
 });
+
+test("the open dashboard of a removed Pi explains how to add the Pi again", {
+  skip,
+}, async (context) => {
+  const { lab, hall, page } = await openOffice(context);
+  const removed = await lab.get<{ id: string }>("/v1/node");
+
+  await hall.send("DELETE", `/v1/members/${removed?.id}`);
+
+  await page.getByRole("heading", { name: "This Pi was removed from the office" }).waitFor();
+  await page.getByText("sudo watercooler join CODE").waitFor();
+});

@@ -115,7 +115,7 @@ test("the service: nothing if it is not installed, else its problems", async () 
     ],
     [
       { ActiveState: "failed", ExecMainStatus: "77" },
-      /^fail .*the office doesn't accept this Pi\. .*: sudo journalctl/,
+      /^fail .*its data is too old for this version\. .*: sudo journalctl/,
     ],
     [{ ActiveState: "failed", ExecMainStatus: "1" }, /^fail .* has failed\. .*: sudo journalctl/],
   ];

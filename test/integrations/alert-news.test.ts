@@ -139,14 +139,6 @@ test("a destination hears nothing about other rooms, or about its own failure", 
   assert.equal(await count({ chat: "mattermost" }, unconnected), 1);
 });
 
-test("a Pi that was removed announces nothing", async () => {
-  const subject = { kind: "pi", id: "self", name: "Stolen" } as const;
-  for (const type of ["pi-removed", "pi-refused"] as const) {
-    const shutOut = problemOf(fault(type), { subject, room: "" });
-    assert.deepEqual(await destination().during(9 * MINUTE_MS, STOPPED, shutOut), [], type);
-  }
-});
-
 test("short failures are one message, and solved after half an hour without one", async () => {
   const { during } = destination();
   const heard: string[] = [];
@@ -329,9 +321,9 @@ test("a row of new problems does not hold the first one back", async () => {
   const types = [
     "pi-offline",
     "history-full",
-    "pi-refused",
+    "token-quota-full",
     "sd-card-cloned",
-    "pi-removed",
+    "configuration-refused",
   ] as const;
   const all = types.map((type) => problem(fault(type)));
   const heard: string[] = [];

@@ -17,7 +17,7 @@ export interface Endpoint {
   readonly self: NodeId;
   readonly owner: ConnectionOwner;
   readonly isUp: boolean;
-  admits(peer: ConnectionOwner): boolean;
+  refusalOf(peer: ConnectionOwner): ConnectionFailure | undefined;
   up(end: ConnectionEnd): void;
   receive(end: ConnectionEnd, frame: Uint8Array): void;
   lost(end: ConnectionEnd): void;

@@ -112,9 +112,11 @@ export class SimHost {
       owner,
       segment.network,
       (event) => guarded(() => this.process?.node.onConnection(event))(),
-      (peer) =>
-        trust?.mesh.admits(peer.self, peer.credential) ??
-        this.process?.replica.isRetired(peer.self) !== true,
+      (peer) => {
+        if (peer.mesh !== owner.mesh) return "not-member";
+        if (trust !== undefined) return trust.mesh.refusalOf(peer.self, peer.credential);
+        return this.process?.replica.isRetired(peer.self) ? "peer-removed" : undefined;
+      },
     );
     const discovery = new SimDiscovery(transport, segment, random.fork(), timers.set);
     const addresses = () => [addressOf(this.name, MESH_PORT)];

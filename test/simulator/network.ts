@@ -169,12 +169,14 @@ export class Network {
       if (!reachable || !now || to === undefined || !to.isUp) return fail("unreachable");
       if (to.self === from.self) return fail("self");
       if (expected !== undefined && to.self !== expected) return fail("wrong-identity");
-      const isMember = to.owner.mesh === from.owner.mesh && to.admits(from.owner);
-      if (!isMember || !from.admits(to.owner)) {
-        to.refuse(from.host, "not-member");
-        return fail("not-member");
-      }
-      this.connect(from, to);
+
+      // As in `PeerConnection`, the dialling end checks the other end's membership first.
+      const ownRefusal = from.refusalOf(to.owner);
+      const refusal = ownRefusal ?? to.refusalOf(from.owner);
+      if (refusal === undefined) return this.connect(from, to);
+
+      to.refuse(from.host, refusal);
+      fail(ownRefusal === undefined && refusal === "peer-removed" ? "self-removed" : refusal);
     });
   }
 

@@ -27,8 +27,8 @@ export class SimTransport implements ConnectionTransport, Endpoint {
     private readonly network: Network,
     /** Passes an event to the process if it runs. */
     private readonly emit: (event: ConnectionEvent) => void,
-    /** Whether this node accepts connections to a peer. */
-    readonly admits: (peer: ConnectionOwner) => boolean,
+    /** Returns why this node refuses connections to a peer, or undefined if it accepts them. */
+    readonly refusalOf: (peer: ConnectionOwner) => ConnectionFailure | undefined,
   ) {
     this.host = owner.host;
     this.self = owner.self;

@@ -10,12 +10,14 @@ import type { NodeId } from "#base/id";
 import { firstAddress } from "#base/ip";
 import { silentLog } from "#base/log";
 import type { Kind } from "#base/readings/kind";
+import { REMOVED } from "#base/removed";
 import type { Service } from "#base/service";
 import type { Millis } from "#base/time/time";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { checkConfig } from "#config/check";
 import { completeConfig } from "#config/config";
 import { FEATURES } from "#daemon/features";
+import { NodeLifecycle } from "#daemon/lifecycle";
 import type { Caller, RequestSender } from "#feature/caller";
 import { meets } from "#feature/caller";
 import type { BareNode, Feature, FeatureContext, UpdaterFiles } from "#feature/feature";
@@ -111,7 +113,9 @@ export class MemoryPi {
   /** The addresses of single plugs behind such a firewall. */
   readonly unreachable = new Set<string>();
   /** The services of its newest process. */
-  private services: readonly Service[] = [];
+  private services: Service = {};
+  /** Whether it has learnt of its removal. A real Pi keeps this in `membership.json`. */
+  knowsOfRemoval = false;
 
   /** Its kernel's files and its I2C bus, which it has once `/dev/i2c-1` is among the files. */
   readonly files = new MemoryFiles();
@@ -150,6 +154,11 @@ export class MemoryPi {
     assert.ok(process);
     const { clock, random } = host.parts;
     const { node: mesh, replica, overlay, transport, counters, boot } = process;
+    if (this.knowsOfRemoval) mesh.leaveAsRemoved();
+    mesh.onOverlay(() => {
+      this.knowsOfRemoval ||= mesh.isForgotten;
+    });
+
     const { context, before, after } = await createFeatures(office.features, {
       self: host.id,
       mesh,
@@ -199,11 +208,9 @@ export class MemoryPi {
       joinedAs: (id) => (process.trust ? process.trust.mesh.credentialOf(id) : office.joinedAs(id)),
     } satisfies BareNode);
     this.context = context;
-    this.services = [...before, ...after];
-    for (const service of this.services) {
-      office.started.push(service);
-      await service.start?.();
-    }
+    this.services = new NodeLifecycle(context, { always: before, whileMember: after });
+    office.started.push(this.services);
+    await this.services.start?.();
     if (context.features.has(sensorsFeature)) await this.use(sensorsFeature).sensors.settled();
   }
 
@@ -225,10 +232,8 @@ export class MemoryPi {
   /** SIGTERM. A slow device makes it wait for virtual time. */
   async stop(): Promise<void> {
     const { started } = this.office;
-    for (const service of this.services.toReversed()) {
-      started.splice(started.indexOf(service), 1);
-      await service.stop?.();
-    }
+    if (started.includes(this.services)) started.splice(started.indexOf(this.services), 1);
+    await this.services.stop?.();
     this.host.stop();
   }
 
@@ -339,6 +344,8 @@ export class MemoryPi {
   }
 
   private callerOf(sender: Sender): Caller {
+    if (this.context.mesh.isForgotten) throw new Refused(410, REMOVED);
+
     const visitor = { from: "office", ip: undefined, accepts: "" } as const;
     const caller = this.use(accessFeature).callerOf({ ...visitor, ...sender });
     if (!caller.ok) throw new Refused(401, caller.error);

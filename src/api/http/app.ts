@@ -19,6 +19,7 @@ import { callerOf, operationRoute } from "./operation-route.ts";
 import type { OwnNamesReader } from "./own-names.ts";
 import { addSecurityHeaders, asksForManualPage, servePage } from "./page.ts";
 import { refusalOf, sendProblem, UNKNOWN_PATH } from "./problems.ts";
+import { sendRemovalNotice } from "./removal-notice.ts";
 import { findOperation, ROUTER_OPTIONS, type Route, routesOf } from "./router.ts";
 
 const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"];
@@ -73,10 +74,12 @@ export class ApiApp implements RunningApi {
       checkRate(reply, this.limits);
       checkHost(reply, this.ownNames.current(), this.officeNames().hosts);
       checkTarget(request);
+      if (options.isRemoved?.()) return sendRemovalNotice(reply);
+
       // Fastify would first read the body, and complain about that.
       if (request.is404) refuseUnknownRoute(request, reply);
 
-      await options.gate?.pass();
+      return options.gate?.pass();
     });
     fastify.addHook("onResponse", async (request, reply) => {
       this.count(request.routeOptions.config.operationPath ?? "none", reply.statusCode);

@@ -119,8 +119,6 @@ export const PROBLEM_TYPES = {
   "history-failing": { ...BROKEN_PI, example: REASON },
   "discovery-failing": { ...BROKEN_PI, ...UNREACHED, example: DETAIL },
   "machine-failing": { ...BROKEN_PI, example: DETAIL },
-  "pi-removed": BROKEN_PI,
-  "pi-refused": BROKEN_PI,
   "sd-card-cloned": BROKEN_PI,
 
   // The next restart may come soon.

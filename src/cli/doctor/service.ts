@@ -57,7 +57,7 @@ function checkState(unit: Unit): Finding {
   if (exitCode === EXIT.notAllowed) {
     return failure(
       CHECK,
-      `The service ${stateText} because the office doesn't accept this Pi.`,
+      `The service ${stateText} because its data is too old for this version.`,
       SEE_LOG,
     );
   }

@@ -4,6 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { EXIT } from "#base/exit";
 import type { Log } from "#base/log";
 import { type Fault, fault } from "#base/problems/fault";
+import { REMOVED } from "#base/removed";
 import type { Result } from "#base/result";
 import { pause } from "#base/time/deadline";
 import { systemTimers } from "#base/time/timers";
@@ -250,6 +251,8 @@ function logReady(node: RunningNode, log: Log): void {
 
 /** The line that `systemctl status` shows. */
 function statusText({ node, refusal }: Reloader): string {
+  if (node?.core.node.isForgotten) return REMOVED;
+
   const api = node?.urls()[0];
   const text = api === undefined ? "Running with the API turned off" : `Running at ${api}/`;
   return refusal === undefined ? text : `${text} (the new configuration was rejected: ${refusal})`;

@@ -1,3 +1,4 @@
+import { REMOVED_STATUS } from "#base/removed";
 import { parseJson } from "#base/text/json";
 import { credential } from "./credential.ts";
 import type { LiveMessage, LiveShow, LiveSnapshot } from "./live-messages.ts";
@@ -212,6 +213,13 @@ export class LiveClient {
     this.pauseMs = Math.min(PAUSE_MS_MAX, this.pauseMs * PAUSE_GROWTH);
     this.setState({ state: "lost", retryAtMs: performance.now() + waitMs });
     this.after(waitMs, () => this.connect());
+    void this.reloadIfRemoved();
+  }
+
+  /** A removed Pi serves a page that explains how to add it again, instead of the dashboard. */
+  private async reloadIfRemoved(): Promise<void> {
+    const isRemoved = (await healthStatusOf(this.home)) === REMOVED_STATUS;
+    if (isRemoved && this.socket === undefined) location.reload();
   }
 
   private restartSilenceTimer(): void {
@@ -255,10 +263,16 @@ function discard(socket: WebSocket | undefined): void {
   socket.close();
 }
 
-/** Whether a Pi answers in time, with whatever status. */
+/** Whether a Pi that still belongs to its office answers in time, with whatever status. */
 async function answers(origin: string): Promise<boolean> {
+  const status = await healthStatusOf(origin);
+  return status !== undefined && status !== REMOVED_STATUS;
+}
+
+/** Returns the HTTP status of a Pi's health check, or undefined if it doesn't answer in time. */
+async function healthStatusOf(origin: string): Promise<number | undefined> {
   const request = new AbortController();
   setTimeout(() => request.abort(), ATTEMPT_MS_MAX);
   const options = { method: "HEAD", signal: request.signal };
-  return (await fetch(`${origin}/v1/health`, options).catch(() => undefined)) !== undefined;
+  return (await fetch(`${origin}/v1/health`, options).catch(() => undefined))?.status;
 }

@@ -70,8 +70,6 @@ export class AlertNews implements NewsSource {
   }
 
   next(told: readonly string[], nowMs: Millis): News | undefined {
-    if (this.isShutOut()) return undefined;
-
     // An old message must not hide a new failure that lasts. Without its record, it is told again.
     const relapsed = [...this.recovered.keys()].filter((topic) => this.episodes.hasLasted(topic));
     if (relapsed.length > 0) return { begun: [], ended: relapsed };
@@ -91,15 +89,6 @@ export class AlertNews implements NewsSource {
     const content = () =>
       ({ type: "alert", text: this.text.alert(problems), causes: begun }) as const;
     return { begun, ended: [], content };
-  }
-
-  /** A Pi that was removed does not speak for the office. It would call the others lost. */
-  private isShutOut(): boolean {
-    return [...this.listed.values()].some(
-      (one) =>
-        (isOfType(one, "pi-removed") || isOfType(one, "pi-refused")) &&
-        one.subject.id === this.context.records.self,
-    );
   }
 
   /** A destination is not told of its own failure: that is over when the message arrives. */

@@ -31,7 +31,14 @@ export interface Pipe {
 }
 
 /** The close reasons that we tell the peer. Otherwise, it only sees that the connection closed. */
-const SENT_REASONS = ["local", "replaced", "not-member", "bad-hello", "wrong-identity"] as const;
+const SENT_REASONS = [
+  "local",
+  "replaced",
+  "not-member",
+  "bad-hello",
+  "wrong-identity",
+  "peer-removed",
+] as const;
 export type SentReason = (typeof SENT_REASONS)[number];
 
 export function isSentToPeer(reason: ConnectionFailure): reason is SentReason {
@@ -112,6 +119,14 @@ export class PeerConnection {
     this.events.closed(reason);
   }
 
+  /** Handles the end of the connection, with the reason that the peer gave for closing it. */
+  closeByPeer(reason: ConnectionFailure): void {
+    if (reason !== "peer-removed") return this.close(reason);
+
+    // A removed node stops for good, so we only believe a peer that has proved its membership.
+    this.close(this.hello === undefined ? "not-member" : "self-removed");
+  }
+
   stats(): ConnectionStats {
     const { bytesIn, bytesOut, bufferedBytes } = this.pipe;
     return { ...this.info, bytesIn, bytesOut, bufferedBytes };
@@ -119,9 +134,15 @@ export class PeerConnection {
 
   private receiveHello(bytes: Uint8Array): void {
     const checked = this.checkHello(bytes);
-    if (!checked.ok) return this.close(checked.error);
+    if (!checked.ok) return this.refuse(checked.error);
     this.hello = checked.value;
     this.events.helloAccepted(checked.value);
+  }
+
+  private refuse(reason: ConnectionFailure): void {
+    // The dialling end hasn't sent its hello yet, and a removed peer won't believe it without one.
+    if (reason === "peer-removed" && this.info.initiator === "self") this.sendHello();
+    this.close(reason);
   }
 
   private checkHello(bytes: Uint8Array): Result<PeerHello, ConnectionFailure> {

@@ -24,7 +24,9 @@ export type ConnectionFailure =
   | "not-websocket" // the TLS connection didn't carry a WebSocket
   | "no-hello" // the peer's hello didn't arrive in time
   | "bad-hello" // the hello was malformed
-  | "not-member" // another mesh, or a forged or revoked credential
+  | "not-member" // another mesh, or a forged credential
+  | "peer-removed" // the peer used to be a member, but was removed from the mesh
+  | "self-removed" // a peer that has proved its membership says that this node was removed
   | "wrong-identity" // another node answered at this address
   | "self" // this node dialled itself
   | "local"; // closed by this node
@@ -89,6 +91,8 @@ export interface ConnectionIdentity {
  *
  * - A connection is up once each end has accepted the other's hello. If a dial is refused, the
  *   `dial-failed` event contains the reason.
+ * - If one end refuses the other as "peer-removed", the other end gets "self-removed" in a
+ *   `dial-failed` or `down` event, but only if it has accepted the hello of the refusing end.
  * - When two nodes dial each other at the same time, both keep the connection that the node with
  *   the smaller ID opened.
  * - A new connection from the same initiator, or with a different boot ID, replaces the old one.

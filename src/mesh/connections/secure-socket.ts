@@ -114,6 +114,7 @@ const CLOSE_CODES: Readonly<Record<SentReason, number>> = {
   "not-member": 4001,
   "bad-hello": 4002,
   "wrong-identity": 4003,
+  "peer-removed": 4004,
 };
 
 /** The error codes that `ws` reports when a peer exceeds RECEIVER_LIMITS. */
@@ -155,7 +156,7 @@ export class WebSocketPipe implements Pipe {
     this.socket.on("error", (error: NodeJS.ErrnoException) => {
       connection.close(failureOfError(error.code ?? ""));
     });
-    this.socket.on("close", (code) => connection.close(failureOfClose(code)));
+    this.socket.on("close", (code) => connection.closeByPeer(failureOfClose(code)));
   }
 
   send(bytes: Uint8Array): void {

@@ -3,6 +3,7 @@
 // `lww-map.ts` and `single-writer-table.ts`.
 
 import type { NodeId } from "#base/id";
+import { REMOVED } from "#base/removed";
 import { err, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Clock, Millis } from "#base/time/time";
@@ -123,10 +124,6 @@ export abstract class KeyedTable<K> {
     return written.ok ? written : err(explainWriteFailure(written.error));
   }
 }
-
-export const REMOVED =
-  'This Pi has been removed from the office. To add it again, run "sudo watercooler join ' +
-  'CODE" on it.';
 
 /** Converts a failed write to an HTTP status (409 or 507) and a message for the user. */
 export function explainWriteFailure(failure: WriteFailure): WriteRefusal {

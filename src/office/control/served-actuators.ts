@@ -176,7 +176,10 @@ export class ServedActuators implements Service {
   }
 
   private poll(): void {
-    const { replica } = this.context;
+    const { replica, mesh } = this.context;
+    // The services of a removed Pi stop one after another, which can take a few seconds.
+    if (mesh.isForgotten) return;
+
     const nowMs = this.nowMs();
     this.missing.poll();
     this.findServed(nowMs);
@@ -206,7 +209,7 @@ export class ServedActuators implements Service {
     for (const device of this.devices.served()) {
       if (device.role !== "actuator") continue;
       const isShared = isInNetwork(device) && others > 0;
-      if (isShared && (mesh.isClone || mesh.isForgotten)) continue;
+      if (isShared && mesh.isClone) continue;
       let fromMs = before.get(device.id)?.fromMs;
       if (fromMs === undefined || (isSearching && fromMs > nowMs)) {
         const mayBeServed = isSearching || this.needsHandover(device, nowMs);
@@ -278,7 +281,10 @@ export class ServedActuators implements Service {
     const goesOn = this.isStopped
       ? control.hasTimer && this.devices.workingPis().size > 1
       : control.hasTimer || !this.served.has(device.id);
-    const leftState = isInNetwork(device) && goesOn ? "as-it-is" : "safe";
+    // The office keeps controlling the network devices of a removed Pi, and would mistake a last
+    // command for a manual override. Wired devices have no other Pi, so they always become safe.
+    const isLeftToOthers = goesOn || this.context.mesh.isForgotten;
+    const leftState = isInNetwork(device) && isLeftToOthers ? "as-it-is" : "safe";
     await control.close(isRemoved ? "removed" : leftState);
     if (checked !== undefined && !isRemoved) publisher.write(control, checked, "last");
   }
@@ -289,7 +295,7 @@ export class ServedActuators implements Service {
     own.cancelCheck?.();
     // The name and the room can change while the driver stays open.
     const device = this.served.get(own.device.id)?.device;
-    if (device === undefined || this.isStopped) return;
+    if (device === undefined || this.isStopped || mesh.isForgotten) return;
     const competitors = this.missing.poll();
     if (this.missing.dazedMs > 0) {
       own.cancelCheck = timers.set(this.missing.dazedMs, () => this.check(own));
@@ -315,7 +321,7 @@ export class ServedActuators implements Service {
     const heard = own.request.apply(device, room);
     comparePresses(this.context, device, control, heard?.wallMs);
     continuePause(this.context, device, control, competitors);
-    const hasLeft = mesh.isClone || mesh.isForgotten;
+    const hasLeft = mesh.isClone;
     if (hasLeft) control.handle({ type: "override-changed", request: undefined });
     const needsRooms = !hasLeft && (safetyLimits.kind !== undefined || rules.length > 0);
     const rooms = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];

@@ -24,7 +24,7 @@ export const nodesFeature: Feature<Nodes> = {
     liveList({
       name: "nodes",
       schema: schemas.nodeSchema,
-      read: (nodes: Nodes) => nodes.listShown().map(schemas.nodeDocument),
+      read: (nodes: Nodes) => nodes.list().map(schemas.nodeDocument),
       keyOf: ({ id }) => id,
       restless: ["age_s"],
       ageS: ({ state, age_s }) => (state === "online" ? undefined : age_s),

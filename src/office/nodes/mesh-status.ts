@@ -46,8 +46,7 @@ export class MeshStatus implements Service {
     return {
       mesh: meshId,
       self,
-      // The overlay of a removed node has stopped, so its view is out of date.
-      active: mesh.isForgotten ? [] : [...views.active.keys()],
+      active: [...views.active.keys()],
       passive: [...views.passive.keys()],
       nodes: names.size,
       digest: toHex(replica.digest()),
@@ -138,7 +137,6 @@ export class MeshStatus implements Service {
 
   private identityFaults(): readonly Fault[] {
     const { mesh } = this.context;
-    if (mesh.isForgotten) return [fault("pi-removed")];
     if (mesh.isClone) return [fault("sd-card-cloned")];
     return mesh.clones.found().map((id) => fault("identity-shared", { pi: this.named(id) }));
   }

@@ -48,15 +48,6 @@ export class Nodes {
     );
   }
 
-  /**
-   * Returns the Pis to show to people. A removed Pi only shows itself, because it gets no more news
-   * of the others. They stay in `list`, so that it doesn't tell other systems that they are gone.
-   */
-  listShown(): readonly NodeView[] {
-    const { mesh, self } = this.context;
-    return this.list().filter(({ id }) => id === self || !mesh.isForgotten);
-  }
-
   /** True if this Pi reaches at most half of the office. The rest may be dead, or cut off. */
   isInSmallerPart(): boolean {
     const { replica, self, clock } = this.context;

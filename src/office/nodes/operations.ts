@@ -17,7 +17,7 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
     at: "GET /v1/nodes",
     summary: "List the office's Pis",
     returns: list(nodeSchema),
-    run: (_, nodes) => nodes.listShown().map(nodeDocument),
+    run: (_, nodes) => nodes.list().map(nodeDocument),
   }),
   operation({
     at: "GET /v1/nodes/{id}",

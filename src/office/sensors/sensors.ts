@@ -255,7 +255,6 @@ export class Sensors implements Service {
     const { mesh, replica, self } = this.context;
     const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;
     if (mesh.isClone) return err(explainWriteFailure("clone"));
-    if (mesh.isForgotten) return err(explainWriteFailure("forgotten"));
     if (mesh.isFull || filled > QUOTAS.measurements) return err(explainWriteFailure("too-many"));
     return mesh.storeFailure ? err(explainWriteFailure(mesh.storeFailure)) : ok(undefined);
   }

@@ -57,10 +57,7 @@ export interface EnterPorts {
   readonly log: Log;
   /** Aborted when the user gives up. */
   readonly signal: AbortSignal;
-  /**
-   * Called if this Pi has been removed or its data is too old. Restarting won't help until someone
-   * intervenes.
-   */
+  /** Called if this Pi's data is too old. Restarting won't help until someone intervenes. */
   refused?(): void;
   /** Called with one line that says what the Pi is waiting for. */
   waiting?(text: string): void;

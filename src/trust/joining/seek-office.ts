@@ -6,6 +6,7 @@ import { type Address, addressOf, type NodeId, parseAddress, splitListen } from 
 import type { Log } from "#base/log";
 import { NOT_TLS, OTHER_PROGRAM, PUBLIC_ADDRESS } from "#base/network/connection-failure";
 import { SeededRandom } from "#base/random";
+import { REMOVED } from "#base/removed";
 import { err, ok, type Result } from "#base/result";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
@@ -14,7 +15,6 @@ import { requestJoin, WRONG_MEMBER } from "#mesh/connections/join-request";
 import { ANY_MESH } from "#mesh/discovery/discovery-port";
 import { DiscoverySources } from "#mesh/discovery/sources";
 import { WIRE_VERSION } from "#mesh/protocol/overlay/codec";
-import { REMOVED } from "#mesh/tables/table";
 import { type Identity, identityOfSeed } from "../keys/identity.ts";
 import { officeKey } from "../keys/office-key.ts";
 import type { JOIN_REFUSALS } from "../members/admissions.ts";

@@ -2,9 +2,7 @@
 // against the replicated join codes, and then signing a credential for it.
 
 import type { NodeId } from "#base/id";
-import { type Fault, fault } from "#base/problems/fault";
 import { err, ok, type Result } from "#base/result";
-import type { Service } from "#base/service";
 import type { NodeContext } from "#mesh/node-context";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential, type Permit } from "./credential.ts";
@@ -15,8 +13,8 @@ export const JOIN_REFUSALS = ["unknown", "expired", "used-up", "revoked", "remov
 /** "busy" means that this member can't admit a Pi right now, but another member might. */
 export type JoinRefusal = (typeof JOIN_REFUSALS)[number] | "busy";
 
-/** Admits Pis that have a valid join code, and reports a fault if this Pi itself is rejected. */
-export class Admissions implements Service {
+/** Admits Pis that have a valid join code. */
+export class Admissions {
   constructor(
     private readonly context: NodeContext,
     private readonly trust: OpenedTrust,
@@ -61,17 +59,5 @@ export class Admissions implements Service {
 
     log.write("info", "admitted a Pi to the office", { name: permit.names[0] ?? "" });
     return ok(credential);
-  }
-
-  faults(): readonly Fault[] {
-    const { mesh, replica, self } = this.context;
-    const { mesh: office, identity } = this.trust;
-    if (mesh.isForgotten) return [];
-
-    // An office's only Pi can only have been refused by another office, which isn't a fault.
-    const isFirst = office.credentialOf(self)?.chain.length === 1;
-    const isOnlyPi = isFirst && [...replica.origins()].length <= 1;
-    const isRefused = (mesh.isRefused && !isOnlyPi) || !office.admits(self, identity.credential);
-    return isRefused ? [fault("pi-refused")] : [];
   }
 }

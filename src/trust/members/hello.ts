@@ -40,11 +40,11 @@ export function encodeHello(own: OwnHello): Uint8Array {
 
 /**
  * Decides whether to accept a peer, whose key the connection has already verified. Fails with
- * "bad-hello" if the message is malformed or no version is shared, and with "not-member" if the
- * peer doesn't belong to this office.
+ * "bad-hello" if the message is malformed or no version is shared, with "not-member" if the peer
+ * never belonged to this office, and with "peer-removed" if it no longer does.
  */
 export function judgeHello(
-  mesh: Pick<Mesh, "id" | "admits">,
+  mesh: Pick<Mesh, "id" | "refusalOf">,
   peer: NodeId,
   received: Uint8Array,
   version: number = WIRE_VERSION,
@@ -55,7 +55,10 @@ export function judgeHello(
   if (content.versionMin > version || content.versionMax < WIRE_VERSION_MIN)
     return err("bad-hello");
   if (nodeIdOfKey(content.mesh) !== mesh.id) return err("not-member");
-  if (!mesh.admits(peer, content.credential)) return err("not-member");
+
+  const refusal = mesh.refusalOf(peer, content.credential);
+  if (refusal !== undefined) return err(refusal);
+
   return ok({
     boot: content.boot,
     addresses: content.addresses,

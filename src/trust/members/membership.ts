@@ -34,15 +34,24 @@ export class Mesh {
 
   /** Whether a node that presents this credential is allowed to connect and to write entries. */
   admits(node: NodeId, encoded: Uint8Array): boolean {
+    return this.refusalOf(node, encoded) === undefined;
+  }
+
+  /**
+   * Returns why a node with this credential is refused, or undefined for a member. A node also
+   * counts as removed if it joined through a removed node whose removal doesn't keep it.
+   */
+  refusalOf(node: NodeId, encoded: Uint8Array): "not-member" | "peer-removed" | undefined {
     const { replica } = this;
     const credential = this.read(encoded);
-    if (credential?.holder !== node) return false;
-    if (replica === undefined) return true;
-    if (replica.isRetired(node)) return false;
+    if (credential?.holder !== node) return "not-member";
+    if (replica === undefined) return undefined;
+    if (replica.isRetired(node)) return "peer-removed";
 
-    return credential.chain.every((admitted, at, chain) =>
+    const isChainValid = credential.chain.every((admitted, at, chain) =>
       replica.isAdmissionValid(chain[at - 1] ?? this.id, admitted),
     );
+    return isChainValid ? undefined : "peer-removed";
   }
 
   /** Returns the verified credential from a node's own entries, if there is one. */

@@ -189,6 +189,31 @@ export function connectionSuite(name: string, makeLab: () => ConnectionLab): voi
     await until("up at the newest too", () => third.count("up") === 1);
   });
 
+  check("a removed node learns of its removal from a member, whichever end dials", async () => {
+    const removed = await party(idA);
+    const member = await party(idB, "boot", "peer-removed");
+    removed.transport.dial(member.address, idB);
+    await until("told as it dials", () => removed.reasons("dial-failed").includes("self-removed"));
+
+    member.transport.dial(removed.address, idA);
+    await until("told as it is dialled", () => removed.reasons("down").includes("self-removed"));
+    assert.equal(member.count("up"), 0);
+  });
+
+  for (const refusal of ["not-member", "peer-removed"] as const) {
+    check(`a peer that is refused as ${refusal} can't claim that a node was removed`, async () => {
+      const member = await party(idA, "boot", refusal);
+      const liar = await party(idB, "boot", "peer-removed");
+      member.transport.dial(liar.address, idB);
+      liar.transport.dial(member.address, idA);
+
+      const reasons = () => [...member.reasons("dial-failed"), ...member.reasons("refused")];
+      await until("both connections have ended", () => reasons().length === 2);
+      assert.deepEqual(reasons(), [refusal, refusal]);
+      assert.equal(member.count("up"), 0);
+    });
+  }
+
   check("a refused node gets the reason and no connection, whichever end refuses", async () => {
     const a = await party(idA);
     const strict = await party(idB, "boot", "not-member");

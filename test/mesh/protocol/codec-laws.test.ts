@@ -326,9 +326,9 @@ test("a number over 2^53 and an unknown wire type are rejected", () => {
   }
 });
 
-const MESH: Pick<Mesh, "id" | "admits"> = {
+const MESH: Pick<Mesh, "id" | "refusalOf"> = {
   id: nodeIdOfKey(new Uint8Array(32).fill(9)),
-  admits: (_, credential) => credential.length > 0,
+  refusalOf: (_, credential) => (credential.length > 0 ? undefined : "not-member"),
 };
 const OTHER: typeof MESH = { ...MESH, id: nodeIdOfKey(new Uint8Array(32).fill(8)) };
 const hello = plain<{ boot: string; credential: Uint8Array; addresses: Address[] }>({

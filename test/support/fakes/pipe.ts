@@ -66,7 +66,7 @@ export class MemoryPipe implements Pipe {
   disconnect(reason: ConnectionFailure = "closed"): void {
     if (!this.isConnected) return;
     this.isConnected = false;
-    this.connection?.close(reason);
+    this.connection?.closeByPeer(reason);
   }
 
   /** Stops reading: data for this end stays in the buffer of the other. */

@@ -98,7 +98,7 @@ export function missing(
 /** The alert about a cloned identity, if there is one. */
 export async function cloneAlarm(pi: Pi): Promise<string | undefined> {
   const alerts = await pi.get<AlertDocument[]>("/v1/alerts");
-  const alarm = sentencesOf(alerts, "sd-card-cloned", "identity-shared", "pi-removed");
+  const alarm = sentencesOf(alerts, "sd-card-cloned", "identity-shared");
   return alarm !== "" ? `${pi.name}: ${alarm}` : undefined;
 }
 

@@ -112,8 +112,8 @@ test("the package on a Pi", { skip }, async (t) => {
     await until(knows, WAIT_MS_MAX, () => "the removal on the second Pi");
     // systemd must not try again and again.
     await second.attempt("systemctl restart watercooler");
-    const hasStopped = async () => (await second.unit()).ActiveState === "failed";
-    await until(hasStopped, WAIT_MS_MAX, () => "the end of the removed Pi's service");
+    assert.equal((await second.unit()).ActiveState, "active");
+    assert.match(await second.shell("watercooler status 2>&1 || true"), /has been removed/);
     report("removed");
   });
 

@@ -69,7 +69,8 @@ test("Pis take the package from a running one", async (t) => {
   await t.test("a removed Pi joins again with a new line, as a new Pi", async () => {
     const { id } = (await selfOf(second)) ?? assert.fail();
     await first.shell("watercooler pi remove kitchen-pi");
-    const knows = async () => (await second.shell("watercooler status")).includes("was removed");
+    const knows = async () =>
+      (await second.shell("watercooler status 2>&1 || true")).includes("has been removed");
     await until("the Pi knows of its removal", knows);
 
     await paste(second, packageLine(await olivia.installer(first), await olivia.joinCode(first)));

@@ -107,13 +107,8 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     await until("a connection between the two", async () => (await isConnected()) === true);
     await remove(d, "d");
     await until("no connection to it", async () => (await isConnected()) === false);
-    assert.equal(await d.push("box", 21), 409);
-    assert.match((await run(["status", "--node", d.api ?? ""])).stdout, /^1 Pi online$/m);
-    assert.deepEqual((await d.get<MeshDocument>("/v1/mesh"))?.active, []);
-    assert.match(
-      await d.text("/v1/health"),
-      /was removed from the office\. .*run \\"sudo watercooler join/,
-    );
+    assert.equal(await d.push("box", 21), 410);
+    assertFailed(await d.cli("status"), 1, /has been removed from the office\. .* join CODE/);
     await d.end("SIGTERM");
     // This Pi was off meanwhile, and still has the removed Pi's data.
     await up(c);
@@ -147,12 +142,11 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     },
   );
 
-  await t.test("a Pi that has heard of its removal does not start again", async () => {
+  await t.test("a Pi that has heard of its removal stays stopped after a restart", async () => {
     await remove(b, "e");
     await until("it says so", () => /has been removed from the office\. To add it/.test(e.log));
     await e.end("SIGTERM");
     e.start();
-    await until("it exits", () => !e.isRunning);
-    assert.equal(e.exitCode, 77, "systemd does not restart it with this code");
+    await until("it says so again", async () => (await e.status("/v1/rooms")) === 410);
   });
 });

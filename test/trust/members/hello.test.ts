@@ -4,7 +4,7 @@ import { nodeIdOfKey } from "#base/id";
 import { WIRE_VERSION, WIRE_VERSION_MIN } from "#mesh/protocol/overlay/codec";
 import { encodeHello, judgeHello } from "#trust/members/hello";
 
-const mesh = { id: nodeIdOfKey(new Uint8Array(32).fill(1)), admits: () => true };
+const mesh = { id: nodeIdOfKey(new Uint8Array(32).fill(1)), refusalOf: () => undefined };
 const peer = nodeIdOfKey(new Uint8Array(32).fill(2));
 
 function agreedWith(version: number): number | string {

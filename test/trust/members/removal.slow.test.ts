@@ -116,7 +116,8 @@ test("a removed node that keeps connecting is refused by all others", async (t) 
   console.log(`# no connections after ${Math.round(performance.now() - startMs)} ms`);
   // It dials again and again. Each node has refused it since, and none has accepted an entry.
   const { party } = removed.member;
-  const refusals = () => party.reasons("dial-failed").filter((why) => why === "not-member").length;
+  const refusals = () =>
+    party.reasons("dial-failed").filter((why) => why === "self-removed").length;
   const before = refusals();
   const again = async () => refusals() > before + 2 * NAMES.length;
   await until("it is refused again and again", again, STEP_MS_MAX);

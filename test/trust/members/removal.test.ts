@@ -8,7 +8,6 @@ import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
 import { idSuffix, removedPiTable, STAYING_MAX } from "#trust/members/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import {
-  admissionsOf,
   askToJoin,
   identityOf,
   membersAt,
@@ -98,12 +97,7 @@ test("Pis that a removed Pi admits in another partition are refused, but their v
     assert.deepEqual([await targetAt(pi, "old"), await targetAt(pi, "witness")], [22, 24]);
   }
   for (const pi of [late, later]) {
-    assert.deepEqual(
-      admissionsOf(pi)
-        .faults()
-        .map(({ type }) => type),
-      ["pi-refused"],
-    );
+    await assert.rejects(pi.call("GET /v1/rooms"), { status: 410 });
   }
 });
 

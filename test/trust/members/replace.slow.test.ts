@@ -133,13 +133,7 @@ test("a new Pi replaces a dead one", async (t) => {
 
   await t.test("the old node is refused when it returns, and changes no history", async () => {
     c.start();
-    const isRefused = async () => {
-      const metrics = await (await fetch(`${a.api}/metrics`)).text();
-      return /watercooler_connections_refused_total\{[^}]*not-member/.test(metrics);
-    };
-    await until("the others refuse it", isRefused);
-    await until("its API answers", () => c.api !== undefined);
-    await c.push("box", 40);
+    await until("it has stopped", async () => (await c.push("box", 40)) === 410);
     await agreeOn([a, b, d], "a online,b online,c online");
     assert.ok((await means(a, "c", from)).every((value) => value < 30));
   });

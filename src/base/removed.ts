@@ -1,0 +1,7 @@
+/** What a removed Pi says in its log, and in its answer to every request. */
+export const REMOVED =
+  "This Pi has been removed from the office. To add it again, create a join code on another " +
+  'Pi, and run "sudo watercooler join CODE" on this Pi.';
+
+/** The HTTP status of those answers, "Gone". */
+export const REMOVED_STATUS = 410;
