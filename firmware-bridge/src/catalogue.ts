@@ -52,6 +52,9 @@ const OFFSET_ALLOWED = `at most ${OFFSET_LIMIT} for a temperature. Check your re
 const isLikelyOffset = ([name, offset]: [string, number]) =>
   !name.endsWith("temperature") || Math.abs(offset) <= OFFSET_DEGC_MAX;
 
+const COUNTING_ALLOWED = "true, false, or a mapping such as { temperature: false }";
+const channelCounting = v.union([v.boolean(), v.literal("unconfirmed")], "true or false");
+
 export const deviceSettings = {
   name: v.pipe(
     v.string(NAME_ALLOWED),
@@ -75,6 +78,12 @@ export const deviceSettings = {
       v.check((all) => Object.entries(all).every(isLikelyOffset), OFFSET_ALLOWED),
     ),
     "Corrections to add to the device's readings, such as `{ temperature: -0.5 }`.",
+  ),
+  counts_for_room: optional(
+    v.union([v.boolean(), v.record(channel, channelCounting)], COUNTING_ALLOWED),
+    "Whether the sensor's readings count for its room, which they do by default. Use `false` " +
+      "for the whole device, or a mapping such as `{ temperature: false }` for single channels. " +
+      "A channel that is `unconfirmed` doesn't count until an administrator has decided.",
   ),
 };
 
@@ -164,17 +173,19 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
     return err({ ...mistake, detail: `it must be ${allowed}`, ...reasonOfIssue(issue, allowed) });
   }
 
-  const { name, pi, room, offsets, ...own } = parsed.output;
+  const { name, pi, room, offsets, counts_for_room, ...own } = parsed.output;
 
   // The schema skips keys such as `__proto__`, but the settings are stored as they were written.
-  const written = Object.keys((settings as { offsets?: object }).offsets ?? {});
-  const skipped = written.find((key) => !Object.hasOwn(offsets ?? {}, key));
-  if (skipped !== undefined) {
-    return err({ place: ["offsets", skipped], detail: "it must be a kind, such as temperature" });
+  for (const [field, valid] of Object.entries({ offsets, counts_for_room })) {
+    const written = Object.keys(Object(settings)[field] ?? {});
+    const skipped = written.find((key) => !Object.hasOwn(Object(valid), key));
+    if (skipped === undefined) continue;
+
+    return err({ place: [field, skipped], detail: "it must be a kind, such as temperature" });
   }
 
   const role = roleOf(own.platform);
   const named = { ...own, name: id };
   const config = role === "actuator" ? completeActuator(named as never) : complete(named);
-  return ok({ name, pi, room, offsets, role, config } as DeviceConfig);
+  return ok({ name, pi, room, offsets, counts_for_room, role, config } as DeviceConfig);
 }

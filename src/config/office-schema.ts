@@ -496,9 +496,6 @@ const roomInFile = mapping({
   building: anyText,
   bookable: v.optional(v.boolean("true or false")),
   calendar: v.optional(v.string("the address of an iCalendar feed")),
-  sensors: v.optional(
-    v.record(oneOf(ROOM_KINDS), name, "a mapping from measurements to device IDs"),
-  ),
   thermostat: v.optional(
     mapping({
       mode: v.optional(oneOf(THERMOSTAT_MODES)),

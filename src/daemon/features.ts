@@ -23,6 +23,7 @@ import { settingsFeature } from "#office/settings/feature";
 import { statusFeature } from "#office/status/feature";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import { updatesFeature } from "#office/updates/feature";
+import { upgradeFeature } from "#office/upgrade/feature";
 import { membersFeature } from "#trust/members/feature";
 import type { BackupContext } from "./backup/database-copies.ts";
 import { backupFeature } from "./backup/feature.ts";
@@ -43,6 +44,7 @@ export const FEATURES: readonly Feature<unknown, BackupContext>[] = [
   peopleFeature,
   calendarsFeature,
   thermostatsFeature,
+  upgradeFeature,
   accessFeature,
   historyFeature,
   statusFeature,

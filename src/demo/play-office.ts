@@ -59,7 +59,8 @@ export async function nameChips(pi: PlayedPi, signal: AbortSignal): Promise<void
       }
       await delay(SCAN.pollMs, undefined, { signal });
     }
-    await pi.send("PATCH", path, settings);
+    // If the chips were found in different scans, the second one has to be confirmed.
+    await pi.send("PATCH", path, { ...settings, counts_for_room: true });
   }
 }
 

@@ -87,7 +87,8 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
         .filter((one) => rooms.has(one.room))
         .map((one) => {
           const { room, device, sensor, channel } = one;
-          return { room, device, name: sensor, channel, value: readingText(one) };
+          const ruledOut = !one.counts_for_room && { counts_for_room: false };
+          return { room, device, name: sensor, channel, value: readingText(one), ...ruledOut };
         });
       // The API sorts by age, which would change the order between two pages.
       const keyOf = (row: (typeof rows)[number]) => `${row.room} ${row.device} ${row.channel}`;

@@ -74,14 +74,12 @@ test("a sensor of another Pi is added, moved, calibrated, chosen, renamed and re
   const again = await output("device calibrate window --reference 22.5 --for 0 --json");
   assert.equal(JSON.parse(again).offset, -2.5);
 
-  await output("device choose desk temperature");
+  await output("device set window counts_for_room.temperature=false");
   const room = await hall.get<RoomDocument>("/v1/rooms/kuche");
   assert.deepEqual([room?.name, room?.readings.temperature?.value], ["Küche", 21]);
   assert.match(await output("device rename window Sill"), /"Sill" \(window-\w+\)/);
-  await output("device choose sill temperature");
   await output("device remove sill");
   assert.equal((await importing(await output("settings export"))).code, 0, "after a removal");
-  await output("device choose desk temperature");
   assert.doesNotMatch(await output("device list"), /window/);
 });
 
@@ -133,7 +131,7 @@ test("an export has no secrets, and importing it changes nothing and keeps them"
   const text = await output("settings export");
   assert.doesNotMatch(text, /hush|did:key/);
   assert.deepEqual(parse(text).rooms, {
-    kuche: { name: "Küche", sensors: { temperature: await idOf("desk") } },
+    kuche: { name: "Küche" },
   });
   assert.equal((await importing(text, "--prune")).stdout, "There is nothing to change.\n");
   await office.agreed();

@@ -101,6 +101,7 @@ export function hostileEntries(
         where: "b",
         settings,
         isAutomatic: 1,
+        isUnconfirmed: 1,
         names: ["a"],
         values: [{ kind, value: 1 }],
       },

@@ -142,8 +142,12 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await press("Calibrate");
   await shows("77.0 °F");
   await unfold("corrected by +6.3 °F");
-  await press("Use only this sensor for Sala de reuniões");
-  await page.getByText("the room uses only this sensor").waitFor();
+  await press("Don't count this reading for Sala de reuniões");
+  await shows("doesn't count for the room");
+  const without = await hall.get<RoomDocument>("/v1/rooms/sala-de-reunioes");
+  assert.equal(without?.readings.temperature, undefined);
+  await press("Count this reading for Sala de reuniões");
+  await page.getByRole("button", { name: "Don't count this reading" }).waitFor();
   const room = await hall.get<RoomDocument>("/v1/rooms/sala-de-reunioes");
   assert.equal(room?.readings.temperature?.value, 25);
 

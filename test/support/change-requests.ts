@@ -74,8 +74,6 @@ async function requestChange({ key, value }: Change, all: readonly Change[], sen
       const span = fields.forMs && { for: `${fields.forMs / 1_000}s` };
       return send("PUT", `/v1/actuators/${id}/${part}`, { state: fields.state, ...span });
     }
-    case "chosen-sensor":
-      return putOrDelete(`/v1/chosen-sensors/${id}/${part}`, { sensor: value });
     case "calendar":
       return putOrDelete(`/v1/calendars/${id}`, { address: value });
     case "phone": {

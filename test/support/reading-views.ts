@@ -1,9 +1,9 @@
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { sampleRows, samplesIn } from "#office/devices/stored-readings";
 import { namedNodes } from "#office/nodes/nodes";
-import type { RoomRules } from "#office/rooms/chosen-sensors";
 import type { CurrentRooms, OfficeNow } from "#office/rooms/current-rooms";
 import { doorFolds } from "#office/rooms/doors";
+import type { RoomRules } from "#office/rooms/office-rules";
 import {
   counted,
   newestFirst,

@@ -205,6 +205,8 @@ interface I2cScan {
   readonly addresses: readonly [number, ...number[]];
   /** Settings that only a person can choose. A scan prints them with these example values. */
   readonly toChoose?: Readonly<Record<string, string | number>>;
+  /** Most chips also measure the temperature, and may then have to be confirmed after a scan. */
+  readonly lacksThermometer?: true | undefined;
   load(): Promise<Pick<I2cDriverClass<never>, "identify">>;
 }
 
@@ -244,11 +246,12 @@ const address = v.pipe(
 export function i2cPlatform<const E extends v.ObjectEntries>({
   addresses,
   toChoose,
+  lacksThermometer,
   load,
   settings,
   ...parts
 }: OwnParts<E> &
-  Pick<I2cScan, "addresses" | "toChoose"> & {
+  Pick<I2cScan, "addresses" | "toChoose" | "lacksThermometer"> & {
     readonly load: () => Promise<I2cDriverClass<Renamed<OutputOf<E>>>>;
   }) {
   type Config = CommonConfig & Renamed<OutputOf<E>> & I2cPlace;
@@ -259,7 +262,7 @@ export function i2cPlatform<const E extends v.ObjectEntries>({
       address: v.optional(address, addresses[0]),
       ...settings,
     },
-    i2c: { addresses, ...(toChoose === undefined ? {} : { toChoose }), load },
+    i2c: { addresses, ...(toChoose === undefined ? {} : { toChoose }), lacksThermometer, load },
     create: async (config: Config, { hardware, timers, clock }: PlatformDeps) => {
       const Driver = await load();
       const { air } = hardware;

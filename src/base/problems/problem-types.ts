@@ -258,6 +258,7 @@ export const PROBLEM_TYPES = {
   },
   // Its last value is of a channel that no longer counts.
   "sensor-channel-unchosen": { ...WEAKNESS, subject: "device", example: { names: "out, room" } },
+  "thermometer-unconfirmed": MISTAKEN_DEVICE,
   "sensor-flooding": WEAK_DEVICE,
   "plug-tripped": { ...USELESS_DEVICE, example: { protection: "overload" } },
   "plug-not-switching": USELESS_DEVICE,
@@ -297,6 +298,13 @@ export const PROBLEM_TYPES = {
   "host-unwatched": { ...CHORE, ...UNREACHED, subject: "host" },
 
   "thermostat-paused": { ...OUTAGE, subject: "room", mayBeTransient: true },
+  // Airing a room can cool one of its thermometers for a few minutes.
+  "thermometers-disagree": {
+    ...CHORE,
+    subject: "room",
+    announceAfterMs: 15 * MINUTE_MS,
+    example: { colder: "Probe", colder_c: 4, warmer: "Climate", warmer_c: 22 },
+  },
   // Its cause is announced: a Pi, a device or the broker.
   "room-silent": { ...DISCOMFORT, severity: "warning", mayBeTransient: true },
   "reading-stale": {

@@ -56,7 +56,8 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
   const all = await client.get("/v1/readings", v.array(readingSchema));
   const rooms = await client.get("/v1/rooms", v.array(roomSchema));
   return rooms.flatMap(({ room, name, label = name, readings }) =>
-    KIND_NAMES.flatMap((kind) => {
+    // The office has its own alert for thermometers.
+    KIND_NAMES.filter((kind) => kind !== "temperature").flatMap((kind) => {
       const { jumpMax = Infinity } = KINDS[kind];
       const used = all
         .filter((one) => one.kind === kind && readings[kind]?.sensors.includes(one.sensor))
@@ -68,7 +69,9 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
       const values = [low, high].map(
         (one) => `${sensorName(one.sensor)} ${quantity(one.value, one.unit, degrees)}`,
       );
-      const fix = `To choose the sensor to use, run: watercooler device choose DEVICE ${kind}`;
+      const fix =
+        "To stop a sensor from counting for its room, run: " +
+        `watercooler device set DEVICE counts_for_room.${kind}=false`;
       const title = roomTitle({ room, name: label });
       return [
         warning("rooms", `The ${kind} sensors in ${title} disagree: ${values.join(", ")}.`, fix),

@@ -187,7 +187,13 @@ function LatestValue({ office, row }: { office: LiveOffice; row: DeviceRow }) {
   const t = useTexts("devices");
   const actuator = office.actuators.get(row.device.id);
   const fresh = row.readings.filter(({ stale, kind }) => !stale && kind !== "relay");
-  const parts = [actuator && actuatorLabel(actuator, locale.t), valuesText(fresh, locale)];
+  const counting = fresh.filter(({ counts_for_room }) => counts_for_room);
+  const ruledOut = fresh.filter(({ counts_for_room }) => !counts_for_room);
+  const parts = [
+    actuator && actuatorLabel(actuator, locale.t),
+    valuesText(counting, locale),
+    ruledOut.length > 0 && `${valuesText(ruledOut, locale)} (${t("counting.ruledOut")})`,
+  ];
   const text = parts.filter(Boolean).join(" · ");
   return text === "" ? <span class="muted">{t("noValues")}</span> : <span>{text}</span>;
 }

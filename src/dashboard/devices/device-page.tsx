@@ -1,6 +1,8 @@
 import { optionalText } from "#base/language/optional-text";
+import { isOfType } from "#base/problems/fault";
 import { piHref, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { may, useUser } from "../connection/user.ts";
 import { RoomActuators } from "../control/actuators.tsx";
 import { Allowed } from "../forms/allowed.tsx";
 import { type ChartSubject, History } from "../history/history-view.tsx";
@@ -9,6 +11,7 @@ import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
+import { ConfirmThermometer } from "./counting.tsx";
 import { batteryLevel, DeviceState, DeviceWiring, piName, signalText } from "./device-list.tsx";
 import { channelTitle, DeviceActions, DeviceMenu } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
@@ -22,6 +25,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const t = useTexts("devices");
   const { devices, readings } = useDevices(office, `?device=${id}`);
   const problems = useProblems().about("device", id);
+  const isAdministrator = may(useUser(), "administer");
   const device = devices?.find((one) => one.id === id);
   if (devices === undefined) return <Loading />;
   if (device === undefined) {
@@ -32,6 +36,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
     );
   }
 
+  const isUnconfirmed = problems.some((problem) => isOfType(problem, "thermometer-unconfirmed"));
   const own = readings.get(id) ?? [];
   const [first, ...more] = own.map((reading): ChartSubject => {
     const source = { of: "device", key: id, channel: reading.channel, name: device.name } as const;
@@ -72,6 +77,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       {!(room && actuator) && <ProblemNotes problems={problems} />}
       {device.warning && <p class="note poor">{device.warning}</p>}
       <SubjectPage facts={facts}>
+        {isUnconfirmed && isAdministrator && <ConfirmThermometer device={device} />}
         {own.length === 0 && !actuator && (
           <EmptyState icon="compare" title={tCommon("noReadings")} />
         )}
@@ -83,6 +89,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
                 title={channelTitle(one, tCommon)}
                 kind={one.kind}
                 reading={one}
+                note={one.counts_for_room ? undefined : t("counting.ruledOut")}
               />
             ))}
           </dl>

@@ -17,6 +17,7 @@ import { Dialog } from "../parts/dialog.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { CountingForm } from "./counting.tsx";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { RoomChoice, roomOfName } from "./room-choice.tsx";
@@ -97,7 +98,6 @@ export function DeviceActions({
   const t = useTexts("devices");
   const { id } = device;
   const settings = useDocument<AllSettings>(SETTINGS_PATH)?.[id];
-  const choices = useDocument<Record<string, string>>("/v1/chosen-sensors");
   return (
     <>
       {device.platform === "push" && <PushCommand office={office} device={device} />}
@@ -120,7 +120,7 @@ export function DeviceActions({
             key={reading.channel}
             reading={reading}
             offset={settings?.offsets?.[reading.channel]}
-            isChosen={choices?.[`${reading.room}/${reading.kind}`] === sensorOf(reading)}
+            channels={readings.map(({ channel }) => channel)}
           />
         ))}
     </>
@@ -167,35 +167,28 @@ function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
 interface ChannelProps {
   readonly reading: ReadingDocument;
   readonly offset: number | undefined;
-  readonly isChosen: boolean;
+  readonly channels: readonly string[];
 }
 
-/** Calibrates one value of a device, or makes it the only one that counts for its room. */
-function Channel({ reading, offset, isChosen }: ChannelProps) {
+/** Calibrates one value of a device, or sets whether it counts for its room. */
+function Channel({ reading, offset, channels }: ChannelProps) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("devices");
-  const { device: id, channel, kind, room } = reading;
+  const { device: id, channel, kind } = reading;
   const title = channelTitle(reading, tCommon);
   const shown = format.toUserUnit(kind, offset ?? 0) - format.toUserUnit(kind, 0);
   const amount = `${shown > 0 ? "+" : ""}${format.mean(kind, shown)}`;
   const reset = () => send("PATCH", `/v1/devices/${id}`, { offsets: { [channel]: null } });
-  const choicePath = `/v1/chosen-sensors/${room}/${kind}`;
-  const choose = () =>
-    isChosen ? send("DELETE", choicePath) : send("PUT", choicePath, { sensor: sensorOf(reading) });
   const notes = [
     offset && t("correctedBy", { offset: amount }),
-    isChosen && t("countsAlone"),
+    !reading.counts_for_room && t("counting.ruledOut"),
   ].filter(Boolean);
   return (
     <Folded key={offset} title={[t("adjust", { what: title }), ...notes].join(" · ")}>
       {!isBooleanKind(kind) && !reading.stale && <Calibrate reading={reading} />}
       {Boolean(offset) && <Form button={t("reset")} submit={reset} isMinor />}
-      <Form
-        button={isChosen ? t("useAll") : t("useAlone", { room: roomName(room) })}
-        submit={choose}
-        isMinor
-      />
+      <CountingForm reading={reading} channels={channels} />
     </Folded>
   );
 }

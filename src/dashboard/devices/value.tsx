@@ -6,10 +6,11 @@ interface ValueProps {
   readonly title: string;
   readonly kind: ReadingKind;
   readonly reading: RoomReadingDocument;
+  readonly note?: string | undefined;
 }
 
 /** A value with its age, as an item of a `dl`. */
-export function Value({ title, kind, reading }: ValueProps) {
+export function Value({ title, kind, reading, note }: ValueProps) {
   const { value, unit, stale, age_s, mounted_on } = reading;
   const { format } = useLocale();
   const t = useTexts("common");
@@ -22,6 +23,7 @@ export function Value({ title, kind, reading }: ValueProps) {
       <dd class="source">
         {stale ? t("noUpdateFor", { span: format.age(age_s) }) : format.ago(age_s)}
       </dd>
+      {note && <dd class="source">{note}</dd>}
     </div>
   );
 }

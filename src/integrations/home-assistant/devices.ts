@@ -83,7 +83,7 @@ export function roomDevicesOf(
   office: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
-  const readings = office.readings.filter(({ mountedOn }) => mountedOn);
+  const readings = office.readings.filter(({ mountedOn, isRuledOut }) => mountedOn && !isRuledOut);
   const contacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
 
   const devices = office.rooms.map((room) => roomDevice(room, contacts, settings));

@@ -58,8 +58,8 @@ export async function replay(
   const totals = { onMs: 0, starts: 0, emptyMs: 0, unknownMs: 0, hasMotion: false };
   let point = { atMs: fromMs, onMs: 0, sum: 0, count: 0 };
   const subjects: Subject[] = [{ room, kind: "motion" }, ...(kind ? [{ room, kind }] : [])];
-  for (const { sensorKey: key, kind, room: place, mountedOn } of rooms.readings()) {
-    if (!tried.thermostat || place !== room || mountedOn !== "window") continue;
+  for (const { sensorKey: key, kind, room: place, mountedOn, isRuledOut } of rooms.readings()) {
+    if (!tried.thermostat || place !== room || mountedOn !== "window" || isRuledOut) continue;
     subjects.push({ device: deviceOfSensor(key), channel: channelOf(key, kind), kind });
   }
   const periodAt = (atMs: Millis) => ({ ...workingPeriod(week, atMs), isEarly: false });

@@ -3,6 +3,7 @@ import { type NodeId, shortId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import type { Fault } from "#base/problems/fault";
 import { spoilsValues } from "#base/problems/problem-types";
+import type { Kind } from "#base/readings/kind";
 import { rendezvous } from "#base/rendezvous";
 import { ACTUATOR_PLATFORMS, type ActuatorPlatform } from "#firmware-bridge/actuators/catalogue";
 import { type DeviceConfig, parseDevice } from "#firmware-bridge/catalogue";
@@ -19,6 +20,7 @@ import {
   usedBy,
 } from "./discovered-devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
+import { countsForRoom } from "./shared/counting.ts";
 import { deviceOfSensor } from "./shared/device-id.ts";
 import {
   deviceProblemTable,
@@ -82,9 +84,21 @@ export function isDeviceIdTaken(replica: Replica, id: string): boolean {
   return officeDevices(replica).has(id) || wasEverAdopted(replica, id);
 }
 
-function usedAs({ device }: DiscoveredDevice, id: string): Device | undefined {
+/** Whether a sensor's readings of one kind count for their room. */
+export function sensorCounts(replica: Replica, sensorKey: string, kind: Kind): boolean {
+  const device = officeDevices(replica).get(deviceOfSensor(sensorKey));
+  return countsForRoom(device?.counts_for_room, sensorKey, kind);
+}
+
+/** As an ordinary setting, this survives a rename, an export and the replacement of the Pi. */
+const UNCONFIRMED = { counts_for_room: { temperature: "unconfirmed" } } as const;
+
+function usedAs({ device, isUnconfirmed }: DiscoveredDevice, id: string): Device | undefined {
   if (device?.role !== "sensor") return undefined;
-  return { ...device, id, config: { ...device.config, name: id }, isAdopted: false };
+
+  const used = { ...device, id, config: { ...device.config, name: id }, isAdopted: false };
+  if (isUnconfirmed !== 1) return used;
+  return { ...used, ...UNCONFIRMED, settings: { ...device.settings, ...UNCONFIRMED } };
 }
 
 /** The same object until the discovered device changes, so that its room is not computed again. */

@@ -12,7 +12,7 @@ import { checkDeviceChanges } from "./conflicts.ts";
 import { deviceOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { Devices } from "./served-devices.ts";
-import { deviceProblems } from "./status.ts";
+import { confirmationProblems, deviceProblems } from "./status.ts";
 import { DEVICE_TABLES } from "./tables.ts";
 
 export const devicesFeature: Feature<Devices> = {
@@ -21,6 +21,6 @@ export const devicesFeature: Feature<Devices> = {
   schemas,
   operations: deviceOperations,
   checkChanges: (changes, { context }) => checkDeviceChanges(changes, context.replica),
-  problems: deviceProblems,
+  problems: (devices) => [...deviceProblems(devices), ...confirmationProblems(devices)],
   create: (context) => context.run(new Devices(context)),
 };

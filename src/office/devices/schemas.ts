@@ -59,6 +59,12 @@ export const deviceSchema = v.object({
 });
 export type DeviceDocument = v.InferOutput<typeof deviceSchema>;
 
+/** The setting `counts_for_room`. See `shared/counting.ts`. */
+export const countingSchema = v.union([
+  v.boolean(),
+  v.record(v.string(), v.union([v.boolean(), v.literal("unconfirmed")])),
+]);
+
 /** The value of `device/ID`. Each platform has more keys. */
 export const deviceSettingsSchema = v.looseObject({
   platform: v.string(),
@@ -66,6 +72,7 @@ export const deviceSettingsSchema = v.looseObject({
   pi: nodeId,
   room: v.optional(v.string()),
   offsets: v.optional(v.record(v.string(), v.number())),
+  counts_for_room: v.optional(countingSchema),
   channels: v.optional(v.record(v.string(), v.string())),
 });
 export type DeviceSettings = v.InferOutput<typeof deviceSettingsSchema>;

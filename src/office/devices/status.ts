@@ -27,6 +27,7 @@ import { describeWiring, pinWarning } from "./pins.ts";
 import type { DeviceDocument } from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
 import { isBatteryLow } from "./shared/battery.ts";
+import { unconfirmedChannels } from "./shared/counting.ts";
 import { isSignal } from "./shared/signal.ts";
 import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
@@ -101,6 +102,16 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
     const ownPi = pis.get(device.pi);
     return problemOf(found, { subject, room, cause: failure && ownPi && offlineProblemId(ownPi) });
   });
+}
+
+/** Asks administrators about each thermometer that is waiting for their confirmation. */
+export function confirmationProblems(devices: Devices): readonly Problem[] {
+  return allDevices(devices)
+    .filter(({ counts_for_room }) => unconfirmedChannels(counts_for_room).length > 0)
+    .map((device) => {
+      const place = { subject: deviceSubject(device), room: devices.roomOf(device.id) };
+      return problemOf(fault("thermometer-unconfirmed"), place);
+    });
 }
 
 /** The Pis that reach the broker, as their devices show. A Pi may be named several times. */

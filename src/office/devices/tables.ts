@@ -179,6 +179,8 @@ const discoveredRecord = record({
   values: many(nested(7, record({ kind: text(1, 32), value: real(2) })), VALUES_MAX),
   /** In dBm. */
   signal: optional(real(8)),
+  /** 1: the temperature of this automatic sensor doesn't count until someone confirms it. */
+  isUnconfirmed: optional(uint(9, 1)),
 });
 export type DiscoveredRecord = Parameters<typeof discoveredRecord.encode>[0];
 

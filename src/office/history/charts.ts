@@ -3,7 +3,7 @@ import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
-import type { RoomRules } from "../rooms/chosen-sensors.ts";
+import type { RoomRules } from "../rooms/office-rules.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
 import { type BucketRun, ChartSteps, type SensorLine } from "./chart-steps.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";
@@ -97,6 +97,8 @@ export class Charts {
     const lines = new Map<string, SensorLine>();
     for (const state of this.seriesOf(query)) {
       const { origin, sensor } = state.name;
+      if (device === undefined && rule.counts?.(sensor) === false) continue;
+
       const isRemoved = this.isRemoved(origin, sensor);
       // A device has one line, whichever Pi has reported each reading.
       const key = `${device !== undefined || rule.homeOf?.(sensor) ? isRemoved : origin} ${sensor}`;

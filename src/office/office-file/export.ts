@@ -3,11 +3,10 @@ import { officeSchema } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
 import { calendarTable } from "../calendars/tables.ts";
 import { officeDevices } from "../devices/devices.ts";
-import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { chosenSensorTable, roomTable } from "../rooms/tables.ts";
+import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
@@ -45,12 +44,6 @@ function exportRooms({ replica, use }: FeatureContext): Values {
   }
   for (const { key, value } of thermostatTable.rows(replica)) {
     rooms = withValue(rooms, [key.room, "thermostat", key.field], value);
-  }
-
-  // A room's choice outlives its sensor, and an import would refuse it.
-  for (const { key, value } of chosenSensorTable.rows(replica)) {
-    if (!officeDevices(replica).has(deviceOfSensor(value))) continue;
-    rooms = withValue(rooms, [key.room, "sensors", key.kind], value);
   }
 
   for (const { key } of calendarTable.rows(replica)) {

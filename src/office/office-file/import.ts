@@ -21,21 +21,21 @@ import { Refused } from "#feature/operation";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { calendarChange } from "../calendars/changes.ts";
 import { calendarTable } from "../calendars/tables.ts";
-import { deviceChange, enteredDeviceChanges, removalChanges } from "../devices/changes.ts";
+import { enteredDeviceChanges, removalChanges } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import type { DeviceSettings } from "../devices/schemas.ts";
-import { DEVICE_ID_PATTERN, deviceOfSensor } from "../devices/shared/device-id.ts";
+import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
-import { sensorChoice } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { withRoomKeys } from "../rooms/identity/stored-names.ts";
-import { chosenSensorTable, roomTable } from "../rooms/tables.ts";
+import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingChanges } from "../settings/changes.ts";
 import { canBeSecret } from "../settings/secrets.ts";
 import { settingsDocument } from "../settings/view.ts";
+import { convertOldFile } from "../upgrade/old-file.ts";
 import { exportOffice } from "./export.ts";
 
 /** Whether to remove the things that a section of the file does not list. */
@@ -53,23 +53,21 @@ const CONNECTION_SECTIONS = /^(?:notifications|chat|influx|mqtt)$/;
 export function importChanges(context: FeatureContext, file: Values, unlisted: Unlisted): Change[] {
   const now = exportOffice(context);
   const givenTwice = renameOldKeys(file);
+  const keptDevices = unlisted === "remove" && file.devices !== undefined ? {} : now.devices;
+  const inOldSections = convertOldFile(context, file, mappingOf(keptDevices));
   removeEmptyKeys(officeFileSchema, file);
   // A connection is checked later, as a whole, because the file can leave out its secrets.
   const mistakes = findProblems(officeFileSchema, file).filter(
     ({ keys, isUnknownKey }) => isUnknownKey || !CONNECTION_SECTIONS.test(String(keys[0])),
   );
-  mistakes.push(...givenTwice, ...missingSecrets(file, now));
+  mistakes.push(...givenTwice, ...inOldSections, ...missingSecrets(file, now));
 
   const { rooms, devices, ...settings } = file;
   const prunesDevices = unlisted === "remove" && devices !== undefined;
   const prunesRooms = unlisted === "remove" && rooms !== undefined;
-  const deviceIds = Object.keys({
-    ...mappingOf(devices),
-    ...(!prunesDevices && Object(now.devices)),
-  });
   const written = [
     ...deviceChanges(context, mappingOf(devices), mistakes),
-    ...roomChanges(mappingOf(rooms), deviceIds, mistakes),
+    ...roomChanges(mappingOf(rooms)),
   ];
   if (mistakes.length > 0) throw refusal(422, mistakes.map(inputMistake));
 
@@ -80,7 +78,6 @@ export function importChanges(context: FeatureContext, file: Values, unlisted: U
     ...changedSettings(context, settings, unlisted),
     ...(prunesDevices ? deviceRemovals(context, listed) : []),
     ...(prunesRooms ? roomRemovals(context, listed) : []),
-    ...adoptions(context, differing),
     ...differing,
   ];
   return resolved(context, changes).filter((change) => !isStored(context, change));
@@ -163,20 +160,11 @@ function deviceChanges(context: FeatureContext, devices: Values, mistakes: Confi
   });
 }
 
-function roomChanges(rooms: Values, deviceIds: readonly string[], mistakes: ConfigMistake[]) {
+function roomChanges(rooms: Values) {
   return Object.entries(rooms).flatMap(([room, entry]): Change[] => {
-    const { sensors, thermostat, calendar, ...place } = mappingOf(entry);
+    const { thermostat, calendar, ...place } = mappingOf(entry);
     const parts: Change[] = [];
 
-    for (const [kind, sensor] of Object.entries(mappingOf(sensors))) {
-      if (typeof sensor !== "string") continue;
-
-      const id = deviceOfSensor(sensor);
-      const keys = ["rooms", room, "sensors", kind];
-      if (!deviceIds.includes(id))
-        mistakes.push({ keys, message: unknownName("device", id, deviceIds) });
-      parts.push(sensorChoice(room, kind, sensor));
-    }
     for (const [field, value] of Object.entries(mappingOf(thermostat))) {
       parts.push({ key: `${thermostatTable.name}/${room}/${field}`, value });
     }
@@ -206,22 +194,9 @@ function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>):
   const removals = [
     ...rooms.map(({ key }) => roomTable.change(key)),
     ...thermostats.map(({ key }) => thermostatTable.change(key)),
-    ...chosenSensorTable.rows(replica).map(({ key }) => chosenSensorTable.change(key)),
     ...calendarTable.rows(replica).map(({ key }) => calendarTable.change(key)),
   ];
   return removals.filter(({ key }) => !listed.has(key));
-}
-
-/** Adopts the sensors that a Pi uses by itself, because a room can only choose an adopted one. */
-function adoptions({ replica }: FeatureContext, changes: readonly Change[]): Change[] {
-  const chosen = chosenSensorTable
-    .writtenBy(changes)
-    .map(({ value = "" }) => deviceOfSensor(value));
-  const written = new Set(changes.map(({ key }) => key));
-  return [...officeDevices(replica).values()]
-    .filter(({ id, isAdopted }) => !isAdopted && chosen.includes(id))
-    .map(({ id, settings }) => deviceChange(id, settings))
-    .filter(({ key }) => !written.has(key));
 }
 
 /**
@@ -231,7 +206,7 @@ function adoptions({ replica }: FeatureContext, changes: readonly Change[]): Cha
 function isAsExported({ key, value }: Change, now: Values, { replica }: FeatureContext): boolean {
   const exported = valueAt(now, keysInFile(key.split("/")));
   if (roomTable.has(key) && isMapping(exported)) {
-    const { sensors: _sensors, thermostat: _thermostat, calendar: _calendar, ...row } = exported;
+    const { thermostat: _thermostat, calendar: _calendar, ...row } = exported;
     return isSame(value, row);
   }
 
@@ -281,8 +256,6 @@ function keysInFile(place: readonly string[]): readonly string[] {
       return ["devices", id, "password"];
     case "room":
       return ["rooms", id, ...rest];
-    case "chosen-sensor":
-      return ["rooms", id, "sensors", ...rest];
     case "calendar":
     case "thermostat":
       return ["rooms", id, table, ...rest];

@@ -9,6 +9,8 @@ import type { Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { officeDevices } from "../devices/devices.ts";
+import { countingSchema } from "../devices/schemas.ts";
+import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
@@ -46,7 +48,10 @@ const SCHEMAS = {
     nodes: texts,
     /** The own Pi of each wireless or push sensor. */
     homes: v.record(v.string(), v.string()),
-    chosen: v.record(v.string(), v.object({ node: v.string(), sensor: v.string() })),
+    /** The setting `counts_for_room` of each device that has it. */
+    counting: v.optional(v.record(v.string(), countingSchema)),
+    /** On the days of 0.5.0, a room could have a single sensor for a kind. */
+    chosen: v.optional(v.record(v.string(), v.object({ sensor: v.string() }))),
   }),
 };
 
@@ -184,25 +189,29 @@ export class Terms {
       if (home !== undefined) homes[id] = home;
     }
 
-    const chosen: TermValue<"sensors">["chosen"] = {};
-    for (const kind of SENSED) {
-      const sensor = rooms.ruleOf(room, kind).chosen;
-      if (sensor !== undefined) chosen[kind] = sensor;
+    // A script can send readings for other rooms than its own.
+    const samples = rooms.current.index.layout().byRoom.get(room) ?? [];
+    const ids = [...devices.map(({ id }) => id), ...samples.map(({ deviceId }) => deviceId)];
+    const counting: TermValue<"sensors">["counting"] = {};
+    for (const id of ids.sort()) {
+      const setting = officeDevices(replica).get(id)?.counts_for_room;
+      if (setting !== undefined) counting[id] = setting;
     }
-    return { nodes: [...nodes], homes, chosen };
+    return { nodes: [...nodes], homes, counting };
   }
 }
 
 /** The rule by which a room combined its sensors of one kind. */
 export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
-  const { nodes, chosen } = term;
+  const { nodes, counting, chosen } = term;
   const homes = new Map(Object.entries(term.homes as Record<string, NodeId>));
-  const wanted = chosen[kind] as RoomRule["chosen"];
+  const only = chosen?.[kind]?.sensor;
   return {
     nodes: nodes as NodeId[],
-    chosen: wanted,
-    homeOf: (sensor) =>
-      sensor === wanted?.sensor ? wanted.node : homes.get(deviceOfSensor(sensor)),
+    counts: (sensor) =>
+      (only ?? sensor) === sensor &&
+      countsForRoom(counting?.[deviceOfSensor(sensor)], sensor, kind),
+    homeOf: (sensor) => homes.get(deviceOfSensor(sensor)),
   };
 }
 

@@ -45,14 +45,6 @@ export function roomChange(
   return { key: `room/${room.room}`, value: { ...Object.fromEntries(fields), ...shared } };
 }
 
-/**
- * Chooses the sensor whose value a room shows, by its key. Its device has to be adopted. Without a
- * key, all sensors count again.
- */
-export function sensorChoice(room: string, kind: string, sensorKey?: string): Change {
-  return { key: `chosen-sensor/${room}/${kind}`, value: sensorKey };
-}
-
 /** Places a room on the plan of its floor. Without a place, it takes the room off the plan. */
 export function placeChange(room: string, at?: PlanPlace): Change {
   return { key: `plan/${room}`, value: at };

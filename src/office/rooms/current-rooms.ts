@@ -8,7 +8,7 @@ import type { Millis } from "#base/time/time";
 import type { OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
-import { mayReport, officeDevices, pushedPis } from "../devices/devices.ts";
+import { mayReport, officeDevices, pushedPis, sensorCounts } from "../devices/devices.ts";
 import {
   decodeSample,
   type IndexedSample,
@@ -20,10 +20,10 @@ import { deviceProblemTable, heardTable, pushedTable, unreachedTable } from "../
 import { chosenRoomOfNode, type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { bookingsTable } from "./bookings.ts";
-import type { RoomRules } from "./chosen-sensors.ts";
 import { type DoorFold, doorFolds } from "./doors.ts";
 import { namesakeLabels } from "./identity/namesakes.ts";
 import { likelihoodOf, lostNodes, occupancyIn, stateOf } from "./occupancy.ts";
+import type { RoomRules } from "./office-rules.ts";
 import { goneRooms, recordedRooms } from "./room-life.ts";
 import {
   counted,
@@ -128,13 +128,15 @@ export class CurrentRooms {
     return rooms;
   }
 
-  /** The kinds of which a room has readings, whether or not they are stale. */
+  /** The kinds of which a room has readings that count, whether or not they are stale. */
   kindsIn(room: string): ReadonlySet<Kind> {
     const { byRoom, devices } = this.index.layout();
     const samples = (byRoom.get(room) ?? []).filter((sample) => this.isReported(sample));
 
-    const channels = samples.flatMap(({ channels, deviceId }) =>
-      channels.filter((channel) => roomOfReading(channel, devices.get(deviceId)) === room),
+    const channels = samples.flatMap(({ channels, deviceId, sensor }) =>
+      channels
+        .filter((channel) => roomOfReading(channel, devices.get(deviceId)) === room)
+        .filter(({ kind }) => sensorCounts(this.replica, sensor, kind)),
     );
     return new Set(channels.map(({ kind }) => kind));
   }

@@ -6,6 +6,7 @@ import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localTime } from "#base/time/week";
 import type { NodeContext } from "#mesh/node-context";
 import type { Entry } from "#mesh/protocol/replica/entry";
+import { sensorCounts } from "../devices/devices.ts";
 import { silentNodes } from "../nodes/contact.ts";
 import type { NodeNaming } from "../nodes/naming.ts";
 import { officeWeek } from "../settings/week.ts";
@@ -84,6 +85,7 @@ export class DoorCounter implements Service {
     const { naming } = this.parts;
     const at = reading.room ?? naming.room;
     if (reading.kind !== "count") return reading.value;
+    if (!sensorCounts(replica, reading.sensor, "count")) return reading.value;
     if (!passagesTable.get(replica, self, { room: at, sensor: reading.sensor }))
       return reading.value;
     const fold = doorFolds(replica, clock.monotonicMs()).get(at);
@@ -92,6 +94,8 @@ export class DoorCounter implements Service {
 
   /** Counts the people who went through a door. */
   count({ sensor, room = this.parts.naming.room, ins, outs }: Passage): void {
+    if (!sensorCounts(this.context.replica, sensor, "count")) return;
+
     const key = { room, sensor };
     const isNobody = ins + outs === 0;
     if (isNobody && passagesTable.get(this.context.replica, this.context.self, key)) return;
@@ -157,7 +161,7 @@ export class DoorCounter implements Service {
     const { self, replica } = this.context;
     const motions = this.parts
       .readingsIn(fold.room)
-      .filter(({ kind, stale }) => kind === "motion" && !stale);
+      .filter(({ kind, stale, isRuledOut }) => kind === "motion" && !stale && !isRuledOut);
     return {
       self,
       fold,

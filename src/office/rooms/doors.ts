@@ -9,7 +9,7 @@ import {
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import type { WriteContext } from "#mesh/tables/table";
-import { mayReport } from "../devices/devices.ts";
+import { mayReport, sensorCounts } from "../devices/devices.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { DOORS_MAX, passagesTable, resetTable } from "./tables.ts";
 
@@ -50,7 +50,10 @@ export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, 
   const quiet = new Map<string, Millis>();
   // The totals of a door that was removed or moved still count, while the room has another one.
   const rows = passagesIn(replica);
-  const rooms = new Set(rows.flatMap((row) => (isInUse(replica, row) ? row.key.room : [])));
+  const counting = rows.filter(
+    (row) => isInUse(replica, row) && sensorCounts(replica, row.key.sensor, "count"),
+  );
+  const rooms = new Set(counting.map(({ key }) => key.room));
   for (const { origin, key, value, heardMs } of rows) {
     const { room } = key;
     if (!rooms.has(room)) continue;

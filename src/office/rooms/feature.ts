@@ -1,8 +1,8 @@
 // Rooms: the values of each room, computed on every Pi from the readings of all.
 //
-// Administrators add, name and delete rooms, and set the sensor that a room shows and the floor
-// plans. Targets are also set with API tokens, and by visitors within bounds. Each Pi writes the
-// rooms of its configuration, and what its door counters have counted.
+// Administrators add, name and delete rooms, and set the floor plans. Targets are also set with API
+// tokens, and by visitors within bounds. Each Pi writes the rooms of its configuration, and what
+// its door counters have counted.
 //
 // When a Pi dies, the values of its sensors are marked as old, and other sensors of the room take
 // over. Everything that people set through it stays.

@@ -4,8 +4,8 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { silentNodes } from "../nodes/contact.ts";
 import { nodeName } from "../nodes/nodes.ts";
 import { isImageName } from "../nodes/shared/distinct-name.ts";
-import type { RoomRules } from "./chosen-sensors.ts";
 import type { DoorFold } from "./doors.ts";
+import type { RoomRules } from "./office-rules.ts";
 import { roomReading } from "./rooms.ts";
 import type { OccupancyView, ReadingView } from "./views.ts";
 
@@ -145,8 +145,8 @@ export function lostNodes(replica: Replica, self: NodeId, nowMs: Millis): Readon
   return new Set([...silent].filter(isLost));
 }
 
-function detectsPeople({ kind }: ReadingView): boolean {
-  return kind === "motion" || kind === "count";
+function detectsPeople({ kind, isRuledOut }: ReadingView): boolean {
+  return !isRuledOut && (kind === "motion" || kind === "count");
 }
 
 function faded(ageMs: Millis, halfLifeMs: Millis): number {

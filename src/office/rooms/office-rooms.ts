@@ -11,21 +11,21 @@ import type { Nodes } from "../nodes/office-nodes.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
 import { ReadingPublisher } from "../sensors/reading-publisher.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import { roomRules } from "./chosen-sensors.ts";
 import type { OfficeNow } from "./current-rooms.ts";
 import { CurrentRooms } from "./current-rooms.ts";
 import { DoorCounter } from "./door-counter.ts";
 import { RoomDirectory, roomDetails } from "./identity/room-details.ts";
 import { RuleRooms } from "./identity/rule-rooms.ts";
 import { computationsMetric, readingMetrics, roomMetric, targetMetric } from "./metrics.ts";
+import { roomRules } from "./office-rules.ts";
 import { recordedRooms } from "./room-life.ts";
 import type { RoomRule } from "./room-rule.ts";
-import { chosenSensorTable, configuredRoomsTable, roomTable } from "./tables.ts";
+import { configuredRoomsTable, roomTable } from "./tables.ts";
 import { Targets } from "./targets/targets.ts";
 import type { KnownRoom, ReadingView, RoomView } from "./views.ts";
 
-/** These decide what rooms are called and which of their sensors count. */
-const ORDER_TABLES = [chosenSensorTable, roomTable, configuredRoomsTable];
+/** These decide what rooms are called. */
+const ORDER_TABLES = [roomTable, configuredRoomsTable];
 
 const labelsIn = oncePer(
   (rooms: readonly KnownRoom[]) =>

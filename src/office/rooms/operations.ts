@@ -3,26 +3,16 @@ import type { Change } from "#base/change";
 import { valueAndAge } from "#base/readings/measurement";
 import { isCalled } from "#base/text/readable-id";
 import { type Caller, meets } from "#feature/caller";
-import {
-  kindParameter,
-  list,
-  optionalField,
-  roomKindParameter,
-  roomParameter,
-  textParameter,
-} from "#feature/fields";
+import { kindParameter, list, optionalField, textParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { encodedJson, operation, orRefuse, Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
-import { deviceChange } from "../devices/changes.ts";
-import { type Device, officeDevices } from "../devices/devices.ts";
+import type { Device } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
-import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { sensorsFeature } from "../sensors/feature.ts";
 import type { PushedSensors } from "../sensors/pushed-sensors.ts";
-import { sensorChoice } from "./changes.ts";
 import { hasPlaceForDoors } from "./door-counter.ts";
 import { PLACE_FIELDS, plainName } from "./identity/namesakes.ts";
 import { addressOfReading } from "./identity/room-of-reading.ts";
@@ -30,20 +20,13 @@ import { roomsAfter } from "./identity/stored-names.ts";
 import type { Rooms } from "./office-rooms.ts";
 import { checkEmpty, checkNameIsFree } from "./room-life.ts";
 import { knownOrNewRoom, knownRoom } from "./room-of-request.ts";
-import {
-  pushBody,
-  pushedSchema,
-  readingSchema,
-  readingsJson,
-  sensorChoiceBody,
-} from "./schemas.ts";
+import { pushBody, pushedSchema, readingSchema, readingsJson } from "./schemas.ts";
 import { isWithin } from "./shared/floor-key.ts";
-import { chosenSensorTable, roomTable, targetTable } from "./tables.ts";
+import { roomTable, targetTable } from "./tables.ts";
 import { checkVisitorTarget } from "./targets/targets.ts";
 
 const LISTED_SENSORS_MAX = 20;
 const NO_ROOM = "The room doesn't exist.";
-const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
 
 export const roomOperations: readonly Operation<Rooms>[] = [
   operation({
@@ -73,18 +56,6 @@ export const roomOperations: readonly Operation<Rooms>[] = [
         .filter((reading) => node === undefined || ids.has(reading.node));
       return encodedJson(readingsJson(fitting));
     },
-  }),
-  operation({
-    at: "GET /v1/chosen-sensors",
-    summary: "List the sensors that have been chosen as a room's only source for a kind of reading",
-    returns: v.record(v.string(), v.string()),
-    answers: {
-      200: "The chosen sensors, keyed by `ROOM/KIND`. Each value is a device ID, or `ID.PART`.",
-    },
-    run: ({ context: { replica } }) =>
-      Object.fromEntries(
-        chosenSensorTable.rows(replica).map(({ key, value }) => [`${key.room}/${key.kind}`, value]),
-      ),
   }),
   operation({
     at: "POST /v1/readings",
@@ -130,43 +101,6 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       return { accepted: readings.length };
     },
   }),
-  operation({
-    at: "PUT /v1/chosen-sensors/{room}/{kind}",
-    summary: "Choose a single sensor as a room's source for a kind of reading",
-    needs: "admin",
-    params: ofKind,
-    body: sensorChoiceBody,
-    answers: { 204: "The sensor was chosen.", 404: NO_ROOM, 422: "The device doesn't exist." },
-    run: ({ params, body, caller, context }, rooms) => {
-      const choice = sensorChoice(knownRoom(params.room, rooms), params.kind, body.sensor);
-      // A room can only choose an adopted device.
-      const device = officeDevices(context.replica).get(deviceOfSensor(body.sensor));
-      if (device === undefined || device.isAdopted) return caller.change([choice]);
-      return caller.change([deviceChange(device.id, device.settings), choice]);
-    },
-  }),
-  operation({
-    at: "GET /v1/chosen-sensors/{room}/{kind}",
-    summary: "Get a room's chosen sensor for a kind of reading",
-    params: ofKind,
-    returns: sensorChoiceBody,
-    answers: { 404: "The room doesn't exist, or it uses all of its sensors." },
-    run: ({ params: { room: text, kind }, context }, rooms) => {
-      const sensor = chosenSensorTable.get(context.replica, { room: knownRoom(text, rooms), kind });
-      if (sensor === undefined)
-        throw new Refused(404, "No sensor has been chosen, so this room uses all of its sensors.");
-      return { sensor };
-    },
-  }),
-  operation({
-    at: "DELETE /v1/chosen-sensors/{room}/{kind}",
-    summary: "Clear a room's chosen sensor, so that it uses all of its sensors again",
-    needs: "admin",
-    params: ofKind,
-    answers: { 204: "The room now uses all of its sensors.", 404: NO_ROOM },
-    run: ({ params, caller }, rooms) =>
-      caller.change([sensorChoice(knownRoom(params.room, rooms), params.kind)]),
-  }),
 ];
 
 function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Caller): Device {
@@ -190,17 +124,6 @@ function pushSensorCalled(idOrName: string, pushed: PushedSensors, caller: Calle
   const more = ids.length > LISTED_SENSORS_MAX ? " and more" : "";
   const advice = list === "" ? "Add one on the Devices page." : `The office has: ${list}${more}.`;
   throw new Refused(404, `There is no push sensor called "${idOrName}". ${advice}`);
-}
-
-/** Refuses the choice of a sensor whose device does not exist. */
-function checkChosenSensors(changes: readonly Change[], { context }: Rooms): void {
-  const added = deviceTable.writtenBy(changes).map(({ key }) => key);
-  for (const { value } of chosenSensorTable.writtenBy(changes)) {
-    if (value === undefined) continue;
-    const id = deviceOfSensor(value);
-    if (added.includes(id) || officeDevices(context.replica).has(id)) continue;
-    throw new Refused(422, `There is no device with the ID "${id}". See GET /v1/devices.`);
-  }
 }
 
 /** Refuses the deletion of a room in use, and a second room with the same name and place. */
@@ -231,7 +154,6 @@ export function checkRoomChanges(
   requester: Requester,
 ): void {
   checkRooms(changes, rooms);
-  checkChosenSensors(changes, rooms);
   if (requester.kind !== "visitor") return;
 
   for (const { key, value } of targetTable.writtenBy(changes)) {

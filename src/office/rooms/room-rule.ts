@@ -16,8 +16,8 @@ export interface SensorValue {
 export interface RoomRule {
   /** Its nodes in the order in which they came (`arrivals.ts`). */
   readonly nodes: readonly NodeId[];
-  /** The sensor that somebody chose for this kind. */
-  readonly chosen?: Pick<SensorValue, "node" | "sensor"> | undefined;
+  /** Whether a sensor counts for the room. Charts use this to select their series. */
+  counts?(sensor: string): boolean;
   /** The own Pi of a wireless or push sensor. It stands for the Pi that reported the value. */
   homeOf?(sensor: string): NodeId | undefined;
 }
@@ -37,9 +37,9 @@ const FEW_MAX = 16;
  * The value of one kind in a room. Everything that shows or uses it calls this function, or its two
  * parts `countingGroups` and `combinedValue`.
  *
- * The chosen sensor counts alone. Otherwise the room has the median of its devices. A device with
- * several channels counts once, with their median, so that a board with many probes or a script
- * with many channels does not outweigh the other thermometers.
+ * `reported` must only have sensors that count for the room. The room has the median of their
+ * devices. A device with several channels counts once, with their median, so that a board with many
+ * probes or a script with many channels does not outweigh the other thermometers.
  */
 export function roomValue<T extends SensorValue>(
   kind: Kind,
@@ -72,12 +72,6 @@ export function countingGroups<T extends SensorValue>(
   if (all.length < 2) return all.map((one) => [one]);
 
   const sorted = [...all].sort(byRank(rule, all));
-  const { chosen } = rule;
-  const wanted = sorted.find(
-    ({ node, sensor }) => node === chosen?.node && sensor === chosen.sensor,
-  );
-  if (wanted !== undefined) return [[wanted]];
-
   const { combine } = KINDS[kind];
   if (combine === "median") {
     const byDevice = groupBy(sorted, ({ node, sensor }) => `${node} ${deviceOfSensor(sensor)}`);

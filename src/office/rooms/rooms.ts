@@ -2,7 +2,7 @@ import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { rulesOf } from "#base/problems/problem-types";
-import { isBooleanKind, isHistoryKind, isRoomKind, unitOf } from "#base/readings/kind";
+import { isBooleanKind, isHistoryKind, isRoomKind, KINDS, unitOf } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import { HLC_DRIFT_MS_MAX } from "#base/time/hlc";
 import { CLOCK_SET_S, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -21,12 +21,13 @@ import {
   reportingPis,
 } from "../devices/devices.ts";
 import { roomOfReading } from "../devices/sample-index.ts";
+import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { type StoredReading, type StoredSample, writtenAt } from "../devices/stored-readings.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
-import type { RoomRules } from "./chosen-sensors.ts";
 import type { DoorFold } from "./doors.ts";
+import type { RoomRules } from "./office-rules.ts";
 import { type RoomRule, roomValue } from "./room-rule.ts";
 import { passagesTable } from "./tables.ts";
 import type {
@@ -171,9 +172,10 @@ interface RoomContext {
 /** Builds a room from the readings of all its sensors. */
 export function roomView(
   room: string,
-  readings: readonly ReadingView[],
+  all: readonly ReadingView[],
   { rules, details, label, targets = [], occupancy }: RoomContext,
 ): RoomView {
+  const readings = all.filter(({ isRuledOut }) => !isRuledOut);
   const values = roomReadings(room, readings, rules);
   const motion = values.find(({ kind }) => kind === "motion");
   return {
@@ -236,6 +238,7 @@ export function roomReading(
   const latest = views.reduce((left, right) => (right.ageMs < left.ageMs ? right : left));
   const { node, sensor, sensorKey, room, kind, unit, simulated, mountedOn, stillMs, isQuiet } =
     found.from[0].view;
+  const disagreement = disagreementAmong(views);
   // Not "{ ...view, value }": Node 20 gives each such object a hidden class of its own. These take
   // more memory than the readings, and make everything slow that reads them.
   return {
@@ -251,11 +254,23 @@ export function roomReading(
     ageMs: latest.ageMs,
     stale: usable.every(({ stale }) => stale),
     sensors: views.map((view) => view.sensor),
+    ...(disagreement && { disagreement }),
     ...(latest.staleSinceMs === undefined ? {} : { staleSinceMs: latest.staleSinceMs }),
     ...(isQuiet && { isQuiet }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
   };
+}
+
+function disagreementAmong(views: readonly ReadingView[]): RoomReadingView["disagreement"] {
+  const [low, ...others] = views.toSorted(
+    (left, right) => Number(left.value) - Number(right.value),
+  );
+  const high = others.at(-1);
+  if (low === undefined || high === undefined) return undefined;
+
+  const { jumpMax = Infinity } = KINDS[low.kind];
+  return Number(high.value) - Number(low.value) > jumpMax ? [low, high] : undefined;
 }
 
 /** The count of a door sensor is replaced by the room's count over all doors. */
@@ -264,7 +279,7 @@ export function counted(
   replica: Replica,
   folds: ReadonlyMap<string, DoorFold>,
 ): ReadingView {
-  const fold = view.kind === "count" ? folds.get(view.room) : undefined;
+  const fold = view.kind === "count" && !view.isRuledOut ? folds.get(view.room) : undefined;
   const isDoor =
     fold && passagesTable.get(replica, view.node, { room: view.room, sensor: view.sensorKey });
   return isDoor ? { ...view, value: Math.max(0, fold.net) } : view;
@@ -336,6 +351,7 @@ function readingView(
     ageMs: nowMs - bornMs + heldMs,
     stale,
     simulated: simulated === 1,
+    ...(!countsForRoom(device?.counts_for_room, sensor, kind) && { isRuledOut: true }),
     ...(isPushed(device) && { channel: reading.key }),
     ...(isWireless && { channel: reading.key, heldMs }),
     ...(mountedOn && { mountedOn }),

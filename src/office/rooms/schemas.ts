@@ -50,7 +50,15 @@ export const roomReadingSchema = v.object({
 });
 export type RoomReadingDocument = v.InferOutput<typeof roomReadingSchema>;
 
-export const readingSchema = v.object({ ...roomReadingSchema.entries, room: v.string(), kind });
+export const readingSchema = v.object({
+  ...roomReadingSchema.entries,
+  room: v.string(),
+  kind,
+  counts_for_room: described(
+    v.boolean(),
+    "Whether the reading counts for its room. The device's setting of the same name decides this.",
+  ),
+});
 export type ReadingDocument = v.InferOutput<typeof readingSchema>;
 
 const NAME_RULE = 'can only contain lower-case letters, digits, "-", "_" and "."';
@@ -74,7 +82,11 @@ export const pushedSchema = v.object({ accepted: wholeNumber });
 
 export function readingDocument(reading: ReadingView): ReadingDocument {
   const { room, kind: measuredKind } = reading;
-  return Object.assign(roomReadingDocument(reading), { room, kind: measuredKind });
+  return Object.assign(roomReadingDocument(reading), {
+    room,
+    kind: measuredKind,
+    counts_for_room: !reading.isRuledOut,
+  });
 }
 
 /** The JSON of each reading, split where its age is. In a string, there would be a backslash. */
@@ -243,16 +255,6 @@ export type NewRoom = v.InferOutput<typeof newRoom>;
 
 export const newRoomBody = v.pipe(newRoom, v.examples([{ name: "Library", floor: "2" }]));
 export const roomSettingsBody = v.pipe(v.partial(newRoom), v.examples([{ floor: "2" }]));
-
-export const sensorChoiceBody = v.pipe(
-  v.strictObject({
-    sensor: described(
-      v.string(),
-      "The ID of a device, or `ID.PART` if the device has several parts that take readings.",
-    ),
-  }),
-  v.examples([{ sensor: "desk" }]),
-);
 
 export function roomDocument(room: FullRoomView): RoomDocument {
   const { state, likelihood } = room.occupancy ?? {};

@@ -45,19 +45,6 @@ export const targetTable = lwwMap<RoomAndKind, StoredTarget>({
   lists: [...lists, "thermostats"],
 });
 
-/** The key of the adopted sensor whose value a room shows. Without one, all sensors count. */
-export const chosenSensorTable = lwwMap({
-  name: "chosen-sensor",
-  key: roomAndKind,
-  schema: v.string(),
-  log: "with value",
-  example: {
-    key: { room: "lab", kind: "temperature" },
-    value: "air",
-  },
-  lists,
-});
-
 /** The names and places that people gave to rooms, and whether a room can be booked. */
 export const roomTable = lwwMap({
   name: "room",
@@ -184,7 +171,6 @@ export const picturePartTable = lwwMap({
 
 export const ROOM_TABLES = [
   targetTable,
-  chosenSensorTable,
   roomTable,
   keptRoomTable,
   confirmedRoomTable,

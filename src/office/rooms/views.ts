@@ -32,6 +32,8 @@ export interface ReadingView {
   /** It is stale, but that is no problem, because no newer value is overdue. */
   readonly isQuiet?: true;
   readonly simulated: boolean;
+  /** The reading doesn't count for its room. See `devices/shared/counting.ts`. */
+  readonly isRuledOut?: true;
   /** Only a contact has this. */
   readonly mountedOn?: "window" | "door";
   /** For a motion sensor that sees none: how long it has seen none. Undefined if unknown. */
@@ -108,6 +110,8 @@ export const TITLE_BYTES_MAX = 60;
 export interface RoomReadingView extends ReadingView {
   /** The sensors that it is computed from. `sensor` is the first of them. */
   readonly sensors?: readonly string[];
+  /** The lowest and the highest reading, if they differ too much for both to be right. */
+  readonly disagreement?: readonly [ReadingView, ReadingView];
 }
 
 /** A room as the feature `rooms` knows it, without the facts of later features. */

@@ -6,6 +6,7 @@ import { messageOf, withDeadline } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
+import { hasThermometer } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { ScannedDevice } from "#firmware-bridge/sensors/scan/scan";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
@@ -19,6 +20,8 @@ import {
 } from "../devices/discovered-devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { discoveredTable, lookingTable, VALUES_MAX } from "../devices/tables.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { FirstSync, unconfirmedAmong } from "./new-thermometers.ts";
 import type { Sensors } from "./sensors.ts";
 
 /**
@@ -61,8 +64,12 @@ export class DeviceDiscovery implements Service {
   ) {}
 
   start(): void {
-    this.context.mesh.every(SECOND_MS, () => this.discoverIfDue());
-    this.discoverIfDue();
+    const firstSync = new FirstSync(this.context);
+    const poll = () => {
+      if (firstSync.isDone()) this.discoverIfDue();
+    };
+    this.context.mesh.every(SECOND_MS, poll);
+    poll();
   }
 
   stop(): void {
@@ -118,15 +125,23 @@ export class DeviceDiscovery implements Service {
       (error): ScannedDevice[] => [{ where: "buses", what: messageOf(error), use: "not" }],
     );
     const discoveredDevices: DiscoveredDevice[] = [];
+    const thermometers: DiscoveredDevice[] = [];
     for (const found of scan) {
       const discovered = ownDiscovered(self, found);
       if (discovered === undefined) continue;
+      if (discovered.isAutomatic === 1 && isThermometer(found)) thermometers.push(discovered);
+
       const mayMeasure = mode === "looking" && found.isCertain;
       discoveredDevices.push(
         mayMeasure ? { ...discovered, values: await this.measure(discovered) } : discovered,
       );
     }
-    return discoveredDevices;
+
+    const { room } = this.context.use(nodesFeature).naming;
+    const unconfirmed = unconfirmedAmong(thermometers, this.devices, room);
+    return discoveredDevices.map((discovered) =>
+      unconfirmed.has(discovered.id) ? { ...discovered, isUnconfirmed: 1 } : discovered,
+    );
   }
 
   /** The values of a chip, unless a device uses it or is about to. */
@@ -171,4 +186,8 @@ export class DeviceDiscovery implements Service {
     }
     for (const id of old.keys()) discoveredTable.delete(context, id);
   }
+}
+
+function isThermometer({ kinds, settings }: ScannedDevice): boolean {
+  return kinds?.includes("temperature") ?? hasThermometer(String(settings?.platform));
 }

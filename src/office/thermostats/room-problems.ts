@@ -11,6 +11,7 @@ import { deviceProblems } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { offlineProblemId } from "../nodes/problems.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
+import { sensorName } from "../rooms/shared/sensor-name.ts";
 import type { ReadingView, RoomView } from "../rooms/views.ts";
 import { type Comfort, comfortIn, discomfortOf } from "./comfort.ts";
 import type { Thermostats } from "./thermostats.ts";
@@ -45,10 +46,9 @@ export function roomProblems(
     });
     const problems = discomfort(view, comfortIn(thermostats, view)).map((found) => inRoom(found));
 
-    if (thermostats.isPaused(view)) {
-      const thermometer = readings.find(({ kind }) => kind === "temperature");
-      problems.push(inRoom(fault("thermostat-paused"), thermometer));
-    }
+    const thermometer = readings.find(({ kind }) => kind === "temperature");
+    if (thermostats.isPaused(view)) problems.push(inRoom(fault("thermostat-paused"), thermometer));
+    if (thermometer?.disagreement) problems.push(inRoom(disagreement(...thermometer.disagreement)));
 
     const old = readings.filter(({ stale, isQuiet }) => stale && !isQuiet);
     if (old.length > 0 && readings.every(({ stale }) => stale)) {
@@ -66,6 +66,15 @@ export function roomProblems(
       problems.push(inRoom(found, reading));
     }
     return problems;
+  });
+}
+
+function disagreement(low: ReadingView, high: ReadingView): Fault {
+  return fault("thermometers-disagree", {
+    colder: sensorName(low.sensor),
+    colder_c: Number(low.value),
+    warmer: sensorName(high.sensor),
+    warmer_c: Number(high.value),
   });
 }
 

@@ -26,6 +26,8 @@ const UNCHANGED = { changed: false, changes: [] };
 /** The same file, as this version exports it. */
 const WITH_NEW_KEYS = structuredClone(EXPORTED);
 renameOldKeys(WITH_NEW_KEYS);
+delete Object(WITH_NEW_KEYS.rooms).lab.sensors;
+Object(valueAt(WITH_NEW_KEYS, ["devices", "board"])).counts_for_room = { temperature: false };
 
 /** For each renamed key, a value that the exported file does not have yet. */
 const NEW_VALUES: Record<keyof typeof RENAMED_KEYS, unknown> = {

@@ -98,7 +98,7 @@ test("a setting that was noted by a clock far ahead is noted again", async (t) =
   assert.deepEqual(termChanges(pi.context.replica).get("key"), [{ fromMs: nowMs, json: "1" }]);
 });
 
-test("a sensor that is chosen later does not change a finished day", async (t) => {
+test("a sensor that is ruled out later does not change a finished day", async (t) => {
   const sensors = ["a", "b", "c"].map((id) => ({ platform: "push", name: id, id }));
   const { pi, skip, row } = await lab(t, JSON.stringify({ sensors }));
   const measure = () => {
@@ -106,7 +106,7 @@ test("a sensor that is chosen later does not change a finished day", async (t) =
   };
   measure();
   await skip(DAY_MS);
-  await pi.change([{ key: "chosen-sensor/lab/temperature", value: "c" }]);
+  for (const id of ["a", "b"]) await pi.call(`PATCH /v1/devices/${id}`, { counts_for_room: false });
   await skip(HOUR_MS);
   measure();
   await skip(DAY_MS);

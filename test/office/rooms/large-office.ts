@@ -2,8 +2,8 @@ import { deviceChange } from "#office/devices/changes";
 import { sampleTable } from "#office/devices/tables";
 import { newReadings } from "#office/history/readings";
 import { SeriesIndex } from "#office/history/storage/series-index";
-import { roomRules } from "#office/rooms/chosen-sensors";
 import { CurrentRooms } from "#office/rooms/current-rooms";
+import { roomRules } from "#office/rooms/office-rules";
 import { Site } from "../../support/office-site.ts";
 import { allRooms } from "../../support/reading-views.ts";
 

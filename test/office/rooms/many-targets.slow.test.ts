@@ -35,7 +35,7 @@ function largeOffice() {
 test("among 600 targets, a change computes only that target and its room again", () => {
   const { site, targets } = largeOffice();
   const current = new CurrentRooms(site.replica);
-  const rules = () => ({ nodes: [], chosen: undefined });
+  const rules = () => ({ nodes: [] });
   const now = { self: site.self, nowMs: 0, halfLifeMs: MINUTE_MS, rules, details: new Map() };
   const all = () => targetViews(site.replica);
   const look = () => [...all(), ...allRooms(current, { ...now, targets: all() })];

@@ -6,7 +6,7 @@ import { ok } from "#base/result";
 import { calendarsFeature } from "#office/calendars/feature";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import { pictureBytes } from "#office/rooms/plan/pictures";
-import type { PlanPicture, RoomDocument } from "#office/rooms/schemas";
+import type { PlanPicture } from "#office/rooms/schemas";
 import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
 import { picturePartTable } from "#office/rooms/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
@@ -17,30 +17,6 @@ const labPi = (context: TestContext) => new MemoryOffice(context).add("lab-pi", 
 function picture(floor: string, bytes: Buffer) {
   return { floor, type: "image/png", data: bytes.toString("base64") };
 }
-
-test("a room shows its chosen sensor until the choice is deleted", async (context) => {
-  const pi = await labPi(context);
-  const path = "/v1/chosen-sensors/lab/temperature";
-  const shown = async () =>
-    (await pi.call<RoomDocument>("GET /v1/rooms/lab")).readings.temperature?.value;
-  for (const [sensor, value] of Object.entries({ desk: 20, door: 24 })) {
-    await pi.call(`PUT /v1/devices/${sensor}`, { platform: "push", name: sensor });
-    pi.measure(value, { sensor });
-  }
-
-  await pi.call(`PUT ${path}`, { sensor: "door" });
-  assert.deepEqual([await shown(), await pi.call(`GET ${path}`)], [24, { sensor: "door" }]);
-
-  for (const sensor of ["window", "__proto__", ""]) {
-    await assert.rejects(pi.call(`PUT ${path}`, { sensor }), { status: 422 }, sensor);
-  }
-  const inAttic = pi.call("PUT /v1/chosen-sensors/attic/temperature", { sensor: "door" });
-  await assert.rejects(inAttic, { status: 404 });
-
-  await pi.call(`DELETE ${path}`);
-  assert.equal(await shown(), 22);
-  await assert.rejects(pi.call(`GET ${path}`), { status: 404 });
-});
 
 test("a calendar is set and removed, and no response shows its address", async (context) => {
   const pi = await labPi(context);

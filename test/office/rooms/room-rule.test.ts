@@ -3,9 +3,8 @@ import test from "node:test";
 import fc from "fast-check";
 import { deviceChange, removalChanges } from "#office/devices/changes";
 import { sampleTable } from "#office/devices/tables";
-import { sensorChoice } from "#office/rooms/changes";
-import { roomRules } from "#office/rooms/chosen-sensors";
 import { doorFolds } from "#office/rooms/doors";
+import { roomRules } from "#office/rooms/office-rules";
 import { passagesTable } from "#office/rooms/tables";
 import { meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews, roomViews } from "../../support/reading-views.ts";
@@ -79,19 +78,14 @@ test("a device has one reading after a move and none after its removal, whatever
   assert.deepEqual(shown(), []);
 });
 
-test("the chosen sensor follows its device to another Pi", () => {
-  const { a, b, c, adopt, measure, lab } = office();
-  adopt(a, "wall");
-  measure(a, "wall", 25);
-  a.change(sensorChoice("lab", "temperature", "desk.left"), 0);
-  measure(c, "desk.left", 45);
-  assert.equal(lab(), 35, "the choice applies only to an adopted device");
-  adopt(b, "desk");
-  measure(b, "desk.left", 20);
-  measure(b, "desk.right", 22);
-  assert.equal(lab(), 20);
-  adopt(c, "desk");
-  assert.equal(lab(), 45);
+test("a part that is ruled out stays ruled out when its device moves to another Pi", () => {
+  const { b, c, adopt, measure, lab } = office();
+  for (const pi of [b, c]) {
+    adopt(pi, "desk", { room: "lab", counts_for_room: { "right.temperature": false } });
+    measure(pi, "desk.left", 20);
+    measure(pi, "desk.right", 4);
+    assert.equal(lab(), 20);
+  }
 });
 
 test("a door keeps its totals on another Pi, and a room without doors has no count", () => {

@@ -106,12 +106,3 @@ test("a fan without a rule follows the targets of what its room measures", async
   await pi.setOffice({ rules: { fan: { kind: "co2", above: 900, switch: "ventilation" } } });
   assert.deepEqual((await lab(pi)).followed_targets, []);
 });
-
-test("a sensor that does not exist can't be chosen", async (context) => {
-  const office = new MemoryOffice(context);
-  const pi = await office.add("lab-pi", "lab", HEATER);
-  await office.run(5 * SECOND_MS);
-
-  const chosen = pi.call("PUT /v1/chosen-sensors/lab/temperature", { sensor: "no-such-device" });
-  await assert.rejects(chosen, { status: 422 });
-});

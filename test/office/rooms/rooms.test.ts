@@ -7,7 +7,7 @@ import { sampleTable } from "#office/devices/tables";
 import { arrivalsOf } from "#office/nodes/arrivals";
 import { Naming } from "#office/nodes/naming";
 import { connectionsTable } from "#office/nodes/tables";
-import { roomRules } from "#office/rooms/chosen-sensors";
+import { roomRules } from "#office/rooms/office-rules";
 import { type RoomRule, roomValue } from "#office/rooms/room-rule";
 import { targetTable } from "#office/rooms/tables";
 import { idOf } from "../../support/example-views.ts";
@@ -31,13 +31,6 @@ test("a room has one value, in whatever order its sensors report", () => {
   const chips = [from(A, 21.2), from(A, 25.2, "air")];
   assert.equal(combined("temperature", chips), 23.2);
   assert.equal(combined("temperature", [...chips].reverse()), 23.2);
-  const chosen = { ...ALL, chosen: { node: A, sensor: "climate" } };
-  assert.equal(combined("temperature", chips, chosen), 21.2);
-  assert.equal(
-    combined("temperature", [from(A, 25.2, "air")], chosen),
-    25.2,
-    "the chosen one left",
-  );
   assert.equal(combined("voltage", [from(B, 12), from(A, 3.3)]), 3.3, "never a mean of two lines");
   assert.equal(combined("motion", [from(A, 0), from(B, 1)]), 1, "one sensor sees motion");
   assert.equal(combined("contact", [from(A, 1), from(B, 0)]), 0, "one window is open");

@@ -134,6 +134,7 @@ export const SENSOR_PLATFORMS = {
   ads1115: i2cPlatform({
     addresses: [0x48, 0x49, 0x4a, 0x4b],
     toChoose: { channel: 0, kind: "voltage" },
+    lacksThermometer: true,
     settings: {
       channel: withDefault(
         whole(0, 3),
@@ -207,6 +208,7 @@ export const SENSOR_PLATFORMS = {
   }),
   bh1750: i2cPlatform({
     addresses: [0x23, 0x5c],
+    lacksThermometer: true,
     settings: {},
     load: async () => (await import("./bh1750.ts")).Bh1750Driver,
   }),
@@ -292,3 +294,10 @@ export const PLATFORM_LIST = Object.entries(SENSOR_PLATFORMS) as readonly (reado
   PlatformName,
   Platform,
 ])[];
+
+/** Whether every device of a platform measures the temperature. */
+export function hasThermometer(name: string): boolean {
+  const platforms: Readonly<Record<string, Platform>> = SENSOR_PLATFORMS;
+  const chip = platforms[name]?.i2c;
+  return name === "w1" || (chip !== undefined && !chip.lacksThermometer);
+}

@@ -43,6 +43,8 @@ export interface ScannedDevice {
    * relays, and opening a serial port restarts many boards.
    */
   readonly isCertain?: boolean;
+  /** The kinds that a kernel driver reports. For other chips, they follow from the platform. */
+  readonly kinds?: readonly string[];
 }
 
 /**
@@ -63,7 +65,8 @@ export async function scanSensors(
     const name = settingFor(device, devices).slice(0, DEVICE_NAME_LENGTH_MAX);
     const settings = { platform: "iio", name, device: place };
     const what = describeChip(device.name, channels, use);
-    found.push({ where: place, what, settings, names, use, isCertain: true });
+    const kinds = channels.map(({ kind }) => kind);
+    found.push({ where: place, what, settings, names, kinds, use, isCertain: true });
   }
   for (const id of await w1Thermometers(files)) {
     const settings = { platform: "w1", name: id, id };

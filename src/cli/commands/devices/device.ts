@@ -13,7 +13,7 @@ import { readLine } from "../../prompt.ts";
 import { roomNames, typedRoom } from "../../room-names.ts";
 import { exclude, listExclusions, restore } from "./exclusions.ts";
 import { deviceOf, named, pisOf, roomsInUse, settingsOf } from "./named.ts";
-import { calibrate, choose, chooseChannel, discover, discoveredOf, show } from "./readings.ts";
+import { calibrate, chooseChannel, discover, discoveredOf, show } from "./readings.ts";
 
 export const commands = {
   device(command, run) {
@@ -71,13 +71,6 @@ export const commands = {
       .option("--kind <kind>", "the kind of reading to calibrate", "temperature")
       .option("--for <seconds>", "how many seconds to measure for", anyNumber, 30)
       .action(run(calibrate));
-    action(
-      "choose <device> <kind>",
-      "use only this sensor for one kind of reading in its room",
-      "climate temperature",
-    )
-      .option("--clear", "go back to using all the sensors in the room")
-      .action(run(choose));
     action(
       "channel <device> <kind> <name>",
       "choose which reading to use if a device reports several of the same kind",

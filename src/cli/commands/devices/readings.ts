@@ -223,24 +223,3 @@ export async function chooseChannel(
   }
   cli.report({ id, kind, channel: used }, `"${name}" now uses the channel ${used} for ${kind}.\n`);
 }
-
-/** Makes a sensor the only one whose value its room shows, or lets all sensors count again. */
-export async function choose(
-  cli: Cli,
-  wanted: string,
-  channel: string,
-  { clear }: { readonly clear?: true },
-): Promise<void> {
-  const { id, name } = await deviceOf(cli, wanted);
-  const reading = readingOf(await readingsOf(cli), id, channel);
-  const { room, kind } = reading;
-  const sensor = clear ? undefined : `${id}.${reading.channel}`.slice(0, -kind.length - 1);
-  const path = `/v1/chosen-sensors/${room}/${kind}`;
-  await (clear ? cli.api.send("DELETE", path) : cli.api.send("PUT", path, { sensor }));
-
-  const title = (await roomNames(cli))(room);
-  const text =
-    `The ${kind} reading in ${title} now comes from ` +
-    `${clear ? "all the sensors in the room" : name}.\n`;
-  cli.report({ room, kind, sensor: sensor ?? null }, text);
-}

@@ -45,6 +45,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     const name = state === "on" || state === "off" ? (`switch-${state}` as const) : "switch-auto";
     return words.say(name, { device: words.device(second), room: words.reader.room(first), span });
   },
+  // The log can still have these events from 0.5.0.
   "chosen-sensor"({ first, second, deleted, value, before }, words) {
     // The key of a sensor is `DEVICE` or `DEVICE.PART`.
     const sensor = (key: unknown) => textOf(key) && words.device(String(key).split(".")[0] ?? "");
@@ -220,6 +221,7 @@ function device({ first, deleted, before, now, old }: Told, words: Wording) {
       const to = words.pi(String(now.pi));
       return words.say("device-moved", { device, from, to });
     }
+    if (field === "counts_for_room") return words.say("device-counting", { device });
     if (field === "offsets") return offsets(device, Object(old[field]), Object(now[field]), words);
     return words.say("device-changed", { device });
   });

@@ -8,8 +8,8 @@ import type { FeatureContext } from "#feature/feature";
 import { officeDevices } from "../../devices/devices.ts";
 import { hasReadings, sampleRows } from "../../devices/stored-readings.ts";
 import { nodesFeature } from "../../nodes/feature.ts";
-import { roomRules } from "../../rooms/chosen-sensors.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
+import { roomRules } from "../../rooms/office-rules.ts";
 import type { RoomView, TargetView } from "../../rooms/views.ts";
 import {
   AdviceHistory,

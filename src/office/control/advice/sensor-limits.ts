@@ -12,9 +12,10 @@ import type { AdviceRule } from "#config/shared/advice-rule";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import type { Device } from "../../devices/devices.ts";
 import { roomOfReading } from "../../devices/sample-index.ts";
+import { countsForRoom } from "../../devices/shared/counting.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { readingsIn } from "../../devices/stored-readings.ts";
-import type { RoomRules } from "../../rooms/chosen-sensors.ts";
+import type { RoomRules } from "../../rooms/office-rules.ts";
 import { roomValue, type SensorValue } from "../../rooms/room-rule.ts";
 import { mountingOf } from "../../rooms/rooms.ts";
 import type { TargetView } from "../../rooms/views.ts";
@@ -102,6 +103,8 @@ export class SensorLimits {
 
       const { sensor, kind, value, everyMs, restored, simulated, heldMs = 0 } = reading;
       const device = devices.get(deviceOfSensor(sensor));
+      if (!countsForRoom(device?.counts_for_room, sensor, kind)) continue;
+
       const group = this.groupOf(roomOfReading(reading, device), kind);
       // After a failover, the value from the new Pi replaces the one from the old Pi.
       const node = device?.pi ?? entry.origin;

@@ -1,10 +1,9 @@
 import type { Kind } from "#base/readings/kind";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { isPushed, isWirelessSensor, officeDevices } from "../devices/devices.ts";
+import { isPushed, isWirelessSensor, officeDevices, sensorCounts } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { Arrivals } from "../nodes/nodes.ts";
 import type { RoomRule } from "./room-rule.ts";
-import { chosenSensorTable } from "./tables.ts";
 
 /** Finds the rule for one kind of reading in a room. */
 export type RoomRules = (room: string, kind: Kind) => RoomRule;
@@ -17,11 +16,9 @@ export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
   };
   return (room, kind) => {
     const nodes = arrivals.get(room) ?? [];
-    const chosen = chosenSensorTable.get(replica, { room, kind }) ?? "";
-    const node = adopted(chosen)?.pi;
     return {
       nodes,
-      chosen: node && { node, sensor: chosen },
+      counts: (sensor) => sensorCounts(replica, sensor, kind),
       homeOf: (sensor) => {
         const device = adopted(sensor);
         return isWirelessSensor(device) || isPushed(device) ? device?.pi : undefined;

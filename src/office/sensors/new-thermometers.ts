@@ -1,0 +1,103 @@
+// Decides whether a thermometer that a Pi has just found may count for the Pi's room.
+//
+// The Pi can't tell whether the thermometer is on a wall or in a fridge. If the room already has a
+// thermometer, the new one therefore waits for an administrator. The Pi decides this once, and
+// stores the result with the discovered device, so it holds whatever happens to the first one.
+
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { hasThermometer } from "#firmware-bridge/sensors/drivers/catalogue";
+import { mayReport, officeDevices, sensorCounts } from "../devices/devices.ts";
+import { allDiscovered, type DiscoveredDevice, usedBy } from "../devices/discovered-devices.ts";
+import { roomOfReading } from "../devices/sample-index.ts";
+import type { Devices } from "../devices/served-devices.ts";
+import { deviceOfSensor } from "../devices/shared/device-id.ts";
+import { readingsIn, sampleRows } from "../devices/stored-readings.ts";
+
+/** A new Pi assumes that it has the office's data once no more Pis have appeared for this long. */
+const QUIET_MS = 3 * SECOND_MS;
+
+/** Tells when a Pi that has just joined knows enough about its room to add thermometers. */
+export class FirstSync {
+  private progress: "done" | { readonly pis: number; readonly sinceMs: Millis };
+
+  constructor(private readonly context: FeatureContext) {
+    const hasJoined = (context.joinedAs(context.self)?.chain?.length ?? 1) > 1;
+    this.progress = hasJoined && this.otherPis() === 0 ? { pis: 0, sinceMs: 0 } : "done";
+  }
+
+  /** Call this regularly, because it also notes the progress. */
+  isDone(): boolean {
+    if (this.progress === "done") return true;
+
+    const nowMs = this.context.clock.monotonicMs();
+    const pis = this.otherPis();
+    if (pis !== this.progress.pis) this.progress = { pis, sinceMs: nowMs };
+    if (pis === 0 || nowMs - this.progress.sinceMs < QUIET_MS) return false;
+
+    this.progress = "done";
+    return true;
+  }
+
+  private otherPis(): number {
+    const { replica, self } = this.context;
+    const members = [...replica.origins()].filter(({ origin }) => origin !== self);
+    return members.length + [...replica.retiredNodes()].length;
+  }
+}
+
+/** Returns the IDs of those automatic `thermometers` from one scan that have to be confirmed. */
+export function unconfirmedAmong(
+  thermometers: readonly DiscoveredDevice[],
+  devices: Devices,
+  room: string,
+): ReadonlySet<string> {
+  const { replica, self } = devices.context;
+  const published = allDiscovered(replica).filter(({ isAutomatic }) => isAutomatic === 1);
+  const isAdopted = usedBy(
+    [...officeDevices(replica).values()].filter((device) => device.isAdopted),
+  );
+  const isNew = (found: DiscoveredDevice) =>
+    !isAdopted(found) && !published.some(({ id, pi }) => id === found.id && pi === self);
+  const hasNewChip = thermometers.some((found) => isNew(found) && !isProbe(found));
+
+  const unconfirmed = thermometers.filter((found) => {
+    // This includes a probe that was moved here from another Pi.
+    if (published.some(({ id, isUnconfirmed }) => id === found.id && isUnconfirmed)) return true;
+    if (!isNew(found)) return false;
+
+    // If both appear at once, the chip is more likely to measure the air than a probe on a cable.
+    if (hasNewChip && isProbe(found)) return true;
+    return thermometersIn(room, devices).some((id) => id !== found.id);
+  });
+  return new Set(unconfirmed.map(({ id }) => id));
+}
+
+function isProbe({ device }: DiscoveredDevice): boolean {
+  return device?.config.platform === "w1";
+}
+
+/** Returns the IDs of the devices whose temperature counts for a room, even if they have failed. */
+function thermometersIn(room: string, devices: Devices): string[] {
+  const { replica } = devices.context;
+  const all = officeDevices(replica);
+
+  const reporting = [...replica.origins()].flatMap(sampleRows).flatMap(({ entry }) =>
+    readingsIn(entry)
+      .filter(
+        ({ kind, sensor }) => kind === "temperature" && mayReport(replica, entry.origin, sensor),
+      )
+      .filter((reading) => roomOfReading(reading, all.get(deviceOfSensor(reading.sensor))) === room)
+      .map(({ sensor }) => sensor),
+  );
+
+  // Readings are seldom saved, so a wired thermometer may have none after a power cut.
+  const wired = [...all.values()]
+    .filter(({ settings }) => hasThermometer(settings.platform) && settings.temperature !== false)
+    .filter(({ id }) => devices.roomOf(id) === room)
+    .map(({ id }) => id);
+
+  return [...reporting, ...wired]
+    .filter((sensor) => sensorCounts(replica, sensor, "temperature"))
+    .map(deviceOfSensor);
+}
