@@ -108,7 +108,11 @@ curl -X DELETE http://watercooler.local/v1/sessions/current -H "Authorization: B
 
 ## Avoid overwriting someone else's change
 
-When you request the settings, or a single device, room or rule, the response includes an \`ETag\` header. Send its value in the \`If-Match\` header when you change or delete that resource. If someone else has changed the resource in the meantime, the request fails with status 412 and nothing is saved. Without \`If-Match\`, your change is always applied.
+Use \`PATCH\` to edit something that already exists. Its body is a [JSON Merge Patch](https://www.rfc-editor.org/rfc/rfc7396): fields that you leave out keep their values, \`null\` clears an optional field, and a list replaces the whole list.
+
+When you request the settings, or a single device, room, rule, Pi, host or thermostat, the response includes an \`ETag\` header. Send its value in the \`If-Match\` header when you change or delete that resource. If someone else has changed the resource in the meantime, the request fails with status 412 and nothing is saved. Without \`If-Match\`, your change is always applied.
+
+\`If-Match\` only covers the changes that the receiving Pi already knows about. If two requests reach different Pis at the same moment, or while those Pis can't reach each other, both can succeed, and the Pis merge the changes afterwards. If your scripts rely on \`If-Match\`, send all their requests to the address of one Pi.
 
 ## Your own live page
 

@@ -30,6 +30,9 @@ function eachDay<S>(schemaOf: (day: Weekday) => S) {
 /** All seven days. The output is the same JSON as the input. */
 export const writtenHours = mapping(eachDay(() => dayHours));
 
+/** A JSON Merge Patch for `writtenHours`. */
+export const hoursPatch = mapping(eachDay(() => v.exactOptional(v.nullable(dayHours))));
+
 const HOLIDAY_ALLOWED =
   'a date such as "2027-03-26", a yearly date such as "12-25", or a range such as ' +
   '"12-24..01-01"';

@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import test, { after, before } from "node:test";
 import { parse } from "yaml";
+import type { HostDocument } from "#office/network/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { TokenHolder } from "../support/administrator.ts";
 import { assertFailed, type Ended, start } from "../support/cli-harness.ts";
@@ -164,6 +165,25 @@ test("a room's calendar is tried, and is in the export without its address", asy
   }
   await output("rooms lab --no-calendar");
   assert.match((await importing(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
+});
+
+test("commands change one field of a device, a host or a week, and keep the rest", async () => {
+  await output("device set heater max_run_time=2h min_off_time=1min");
+  const { settings } = JSON.parse(await output("device set heater min_off_time= --json"));
+  assert.deepEqual([settings.max_run_time, settings.min_off_time], ["2h", undefined]);
+
+  const mac = "3c:2a:f4:01:02:03";
+  const host = () => administrator.send<HostDocument>(hall.api ?? "", "GET", `/v1/network/${mac}`);
+  await output(`network name ${mac} Printer`);
+  await output("network watch Printer");
+  await output("network name Printer Copier");
+  assert.equal((await host()).watched, true);
+  await output("network unwatch Copier");
+  const { name, watched } = await host();
+  assert.deepEqual([name, watched], ["Copier", undefined]);
+
+  await output("target lab hours mon closed");
+  assert.match(await output("target lab hours tue closed"), /mon, tue, sat, sun closed/);
 });
 
 test("a destination is tested by its type, unless there are several of that type", async () => {

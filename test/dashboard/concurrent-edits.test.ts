@@ -1,36 +1,80 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isConflicting, rebased } from "#dashboard/settings/concurrent-edits";
+import { mappingOf, mergePatch, type Values } from "#base/settings/values";
+import { type MergeRules, mergeEdits } from "#dashboard/forms/three-way-merge";
 
 const RULE = { kind: "co2", above: 900, say: "Open a window." };
 const SEEN = {
   rules: { stuffy: RULE },
   influx: { url: "http://database:8086", bucket: "office" },
   presence: { away_after: "15min" },
+  week: { holidays: ["01-01", "12-25"] },
+  notifications: { hook: { to: "webhook", rooms: ["hall", "lab"] } },
 };
 
-test("a change of another setting is no conflict", () => {
-  const latest = { ...SEEN, rules: { stuffy: RULE, dry: RULE }, week: { friday: "closed" } };
-  assert.equal(isConflicting({ rules: { stuffy: { above: 800 } } }, SEEN, latest), false);
+const RULES: MergeRules = {
+  isAtomic: (path) => path[0] === "rules" && path.length === 2,
+  defaultAt: (path) => (path.at(-1) === "events" ? ["advice", "alerts"] : undefined),
+};
+
+const patched = (patch: Values) => mappingOf(mergePatch(SEEN, patch));
+const merge = (mine: Values, theirs: Values) =>
+  mergeEdits({ base: SEEN, mine: patched(mine), theirs: patched(theirs) }, RULES);
+const conflicting = (mine: Values, theirs: Values) =>
+  merge(mine, theirs).conflicts.map(({ path }) => path.join("."));
+const hook = (fields: Values | null) => ({ notifications: { hook: fields } });
+
+function assertMerged(mine: Values, theirs: Values, both: Values): void {
+  assert.deepEqual(merge(mine, theirs), { values: patched(both), conflicts: [] });
+  assert.deepEqual(merge(theirs, mine), { values: patched(both), conflicts: [] });
+}
+
+test("changes of different fields both apply, and equal changes don't conflict", () => {
+  const stuffy = { above: 800 };
+  assertMerged({ rules: { stuffy } }, { rules: { dry: RULE } }, { rules: { stuffy, dry: RULE } });
+  assertMerged({ rules: { stuffy } }, { rules: { stuffy } }, { rules: { stuffy } });
+
+  const friday = "closed";
+  assertMerged({ week: null }, { week: { friday } }, { week: { friday, holidays: null } });
 });
 
 test("a change of the same setting is a conflict, and a rule counts as one setting", () => {
-  const latest = { ...SEEN, rules: { stuffy: { ...RULE, say: "Air!" } }, presence: {} };
-  assert.equal(isConflicting({ presence: { away_after: "5min" } }, SEEN, latest), true);
-  assert.equal(isConflicting({ rules: { stuffy: { above: 800 } } }, SEEN, latest), true);
+  assert.deepEqual(merge({ presence: { away_after: "5min" } }, { presence: null }).conflicts, [
+    { path: ["presence", "away_after"], base: "15min", mine: "5min", theirs: undefined },
+  ]);
+
+  const rule = (stuffy: Values) => ({ rules: { stuffy } });
+  assert.deepEqual(conflicting(rule({ above: 800 }), rule({ say: "Air!" })), ["rules.stuffy"]);
+});
+
+test("an edit of a destination conflicts with its deletion", () => {
+  assert.deepEqual(conflicting(hook({ kinds: ["co2"] }), hook(null)), ["notifications.hook"]);
+  assert.deepEqual(conflicting(hook(null), hook({ kinds: ["co2"] })), ["notifications.hook"]);
+});
+
+test("additions to and removals from a list are merged, starting from its default", () => {
+  const days = (...holidays: string[]) => ({ week: { holidays } });
+  assertMerged(
+    days("05-01", "12-25"),
+    days("01-01", "08-15", "12-25"),
+    days("05-01", "08-15", "12-25"),
+  );
+
+  const sends = (...events: string[]) => hook({ events });
+  assertMerged(sends("alerts"), sends("advice", "alerts", "report"), sends("alerts", "report"));
+});
+
+test("two removals don't turn a list of rooms into all rooms", () => {
+  const paths = conflicting(hook({ rooms: ["hall"] }), hook({ rooms: ["lab"] }));
+  assert.deepEqual(paths, ["notifications.hook.rooms"]);
 });
 
 test("a secret is not saved for a URL that the user has not seen", () => {
-  const latest = { ...SEEN, influx: { ...SEEN.influx, url: "http://elsewhere:8086" } };
-  assert.equal(isConflicting({ influx: { token: "secret" } }, SEEN, latest), true);
-  assert.equal(isConflicting({ influx: { bucket: "lab" } }, SEEN, latest), false);
+  const moved = { influx: { url: "http://elsewhere:8086" } };
+  assert.deepEqual(conflicting({ influx: { token: "secret" } }, moved), ["influx.url"]);
+  assert.deepEqual(conflicting({ influx: { bucket: "lab" } }, moved), []);
 
-  const slack = { chat: { slack: { api_url: "http://elsewhere" } } };
-  assert.equal(isConflicting({ chat: { slack: { bot_token: "secret" } } }, {}, slack), true);
-});
-
-test("after a conflict, the draft keeps the user's changes and shows all others", () => {
-  const rules = { stuffy: { ...RULE, above: 800 } };
-  const latest = { influx: SEEN.influx, presence: { away_after: "5min" } };
-  assert.deepEqual(rebased({ ...SEEN, rules }, SEEN, latest), { ...latest, rules });
+  const slack = (fields: Values) => ({ chat: { slack: fields } });
+  const paths = conflicting(slack({ bot_token: "secret" }), slack({ api_url: "http://elsewhere" }));
+  assert.deepEqual(paths, ["chat.slack.api_url"]);
 });

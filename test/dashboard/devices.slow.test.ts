@@ -13,7 +13,6 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { OLIVIA } from "../support/administrator.ts";
-import { textPattern } from "../support/catalogue-texts.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 import {
@@ -151,7 +150,7 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   const room = await hall.get<RoomDocument>("/v1/rooms/sala-de-reunioes");
   assert.equal(room?.readings.temperature?.value, 25);
 
-  // Somebody else changes the device while its form is open. Only a field of the form conflicts.
+  // Somebody else changes the device while its form is open. Both changes apply.
   const patchAir = (patch: object) =>
     olivia.send(hall.api ?? "", "PATCH", "/v1/devices/air", patch);
   const settings = async () =>
@@ -160,10 +159,6 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
   await unfold("Pi and configuration");
   await form.getByLabel("Pi", { exact: true }).selectOption({ label: "hall-pi" });
   await patchAir({ update_interval: "2h" });
-  await press("Save");
-  await waitForText(form.getByRole("alert"), textPattern("common", "changedMeanwhile"));
-  assert.equal((await settings())?.pi, pi);
-
   await patchAir({ name: "At the door" });
   await press("Save");
   await form.getByRole("status").waitFor();

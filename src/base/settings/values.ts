@@ -22,6 +22,16 @@ export function valueAt(values: unknown, path: readonly string[]): unknown {
   return path.reduce((inside, key) => mappingOf(inside)[key], values);
 }
 
+/** Whether two JSON values are equal, whatever the order of their keys. */
+export function isSameJson(left: unknown, right: unknown): boolean {
+  if (Array.isArray(left) && Array.isArray(right)) {
+    return left.length === right.length && left.every((item, at) => isSameJson(item, right[at]));
+  }
+  if (!isMapping(left) || !isMapping(right)) return left === right;
+
+  return Object.keys({ ...left, ...right }).every((key) => isSameJson(left[key], right[key]));
+}
+
 /** The same settings with another value. Without one, its key and empty mappings are removed. */
 export function withValue(
   values: Values,

@@ -1,7 +1,7 @@
 import "../forms/settings-form.css";
 import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
-import { patchBetween, type Values } from "#base/settings/values";
+import type { Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
 import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
@@ -11,9 +11,9 @@ import { usePolled } from "../connection/use-polled.ts";
 import { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Form } from "../forms/forms.tsx";
-import { patchLatest } from "../forms/patch-latest.ts";
 import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { PinChoice } from "./pin-choice.tsx";
@@ -56,6 +56,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
+  const { saveEdit, conflictDialog } = useSaveEdit();
   // The stored settings that the user has seen. They follow the Pi only until the first edit.
   const [seen, setSeen] = useState(settings);
   useEffect(() => {
@@ -126,21 +127,19 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     );
   };
   const update = async () => {
-    const { password, ...changed } = edits;
-    const patch = {
-      ...patchBetween(seen, { ...seen, ...changed }, 1),
-      ...("password" in edits && { password: password || null }),
-    };
-    // The fields of this form depend on each other, but not on the name, room or calibration.
-    const differsFrom = (latest: Values) =>
-      Object.keys(patchBetween(seen, latest) ?? {}).some(
-        (name) => name in fields && name !== "password",
-      );
-
-    const result = await patchLatest<DeviceDetailsDocument>(`/v1/devices/${id}`, (latest) => {
-      const stored = latest.settings ?? seen;
-      setSeen(stored);
-      return differsFrom(stored) ? undefined : patch;
+    const base = { ...seen, password: settings.password };
+    const result = await saveEdit<DeviceDetailsDocument>(`/v1/devices/${id}`, {
+      base,
+      edited: { ...values, password: values.password || undefined },
+      // The document lacks the settings if the session has expired.
+      valuesOf: (latest) => ({
+        ...(latest.settings ?? seen),
+        password: latest.has_password ? "(set)" : undefined,
+      }),
+      defaultAt: ([name = ""]) => fields[name]?.default,
+      labelOf: (path) => field(pathOf(path.join(".")), "").title,
+      textOf: ([name = ""], value) =>
+        fields[name]?.enum ? nameOf(value) : common.value(fields[name] ?? {}, pathOf(name), value),
     });
     if (result.ok) {
       setSeen(result.document.settings ?? seen);
@@ -178,6 +177,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
           </details>
         </div>
       </Form>
+      {conflictDialog}
     </FormContext.Provider>
   );
 }

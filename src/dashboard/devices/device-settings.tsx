@@ -12,6 +12,7 @@ import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { Folded, type Option, Select } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
@@ -20,7 +21,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { CountingForm } from "./counting.tsx";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
-import { RoomChoice, roomOfName } from "./room-choice.tsx";
+import { RoomChoice, roomOfName, useNameAndRoomTexts } from "./room-choice.tsx";
 import { type AllSettings, editDevice, SETTINGS_PATH } from "./use-devices.ts";
 
 /** How often to load the values of the sensors to compare with. */
@@ -36,12 +37,21 @@ export function DeviceMenu({ office, device }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const [action, setAction] = useState<"rename" | "move" | "remove">();
+  const texts = useNameAndRoomTexts();
+  const { saveEdit, conflictDialog } = useSaveEdit();
+  const valuesOf = ({ name, room }: DeviceDocument) => ({ name, room });
+  const [base, setBase] = useState(valuesOf(device));
   if (!may(useUser(), "administer")) return null;
 
   const { id, name } = device;
   const close = () => setAction(undefined);
-  const change = async (patch: object) => {
-    const result = await send("PATCH", `/v1/devices/${id}`, patch);
+  const beginEdit = (next: "rename" | "move") => {
+    setBase(valuesOf(device));
+    setAction(next);
+  };
+  const change = async (fields: object) => {
+    const edited = { ...base, ...fields };
+    const result = await saveEdit(`/v1/devices/${id}`, { base, edited, valuesOf, ...texts });
     if (result.ok) close();
     return result;
   };
@@ -55,19 +65,25 @@ export function DeviceMenu({ office, device }: Props) {
   return (
     <>
       <Menu label={t("actions", { name })}>
-        <MenuItem onClick={() => setAction("rename")}>{tCommon("rename")}</MenuItem>
-        <MenuItem onClick={() => setAction("move")}>{t("move")}</MenuItem>
+        <MenuItem onClick={() => beginEdit("rename")}>{tCommon("rename")}</MenuItem>
+        <MenuItem onClick={() => beginEdit("move")}>{t("move")}</MenuItem>
         <hr />
         <MenuItem class="danger" onClick={() => setAction("remove")}>
           {t("remove")}
         </MenuItem>
       </Menu>
+      {conflictDialog}
       {action === "rename" && (
         <Dialog title={tCommon("rename")} close={close}>
           <Form button={tCommon("save")} submit={rename} cancel={close}>
             <label>
               {tCommon("name")}
-              <input name="name" defaultValue={name} maxLength={DEVICE_NAME_LENGTH_MAX} required />
+              <input
+                name="name"
+                defaultValue={base.name}
+                maxLength={DEVICE_NAME_LENGTH_MAX}
+                required
+              />
             </label>
           </Form>
         </Dialog>
@@ -75,7 +91,7 @@ export function DeviceMenu({ office, device }: Props) {
       {action === "move" && (
         <Dialog title={t("move")} close={close}>
           <Form button={tCommon("save")} submit={move} cancel={close}>
-            <RoomChoice office={office} proposed={device.room} />
+            <RoomChoice office={office} proposed={base.room} />
           </Form>
         </Dialog>
       )}

@@ -4,6 +4,7 @@ import { optionalText } from "#base/language/optional-text";
 import { diagnosisIn } from "#base/problems/diagnoses";
 import { isOfType } from "#base/problems/fault";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";
+import { patchBetween } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
 import type { DeviceSettings, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
@@ -155,8 +156,9 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
     const device = { ...settings, ...answers, name, room };
 
     // A thermometer that was moved to another Pi keeps its id. All other devices are new.
-    const result = await (settings.platform === "w1"
-      ? send("PUT", `/v1/devices/${found.id}`, device)
+    const moved = settings.platform === "w1" && all.document[found.id];
+    const result = await (moved
+      ? send("PATCH", `/v1/devices/${found.id}`, patchBetween(moved, { ...moved, ...device }) ?? {})
       : send("POST", "/v1/devices", { ...device, device_id: found.id }));
     if (result.ok) location.hash = deviceHref(found.id);
     return result;

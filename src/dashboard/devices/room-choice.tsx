@@ -1,6 +1,7 @@
 import { useRef, useState } from "preact/hooks";
 import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
 import type { LiveOffice } from "../connection/office.ts";
+import type { FieldTexts } from "../forms/conflict-dialog.tsx";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 
@@ -66,4 +67,13 @@ export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed:
       <RoomNames office={office} id="room-names" />
     </>
   );
+}
+
+/** Presents the fields `name` and `room` of a device or a Pi. */
+export function useNameAndRoomTexts(): FieldTexts {
+  const t = useTexts("common");
+  return {
+    labelOf: ([field]) => (field === "room" ? t("room") : t("name")),
+    textOf: ([field], value) => (field === "room" ? roomName(String(value)) : String(value)),
+  };
 }

@@ -11,19 +11,20 @@ const ATTEMPTS_MAX = 3;
  * it. So this reads the latest document, lets the form judge it, and sends the patch with that
  * document's ETag.
  *
- * @param patchFor Returns the JSON Merge Patch for the latest document, or undefined if somebody
- *   else has made a conflicting change. The result then has the status `CHANGED_MEANWHILE`.
+ * @param patchFor Returns the JSON Merge Patch for the latest document, or undefined to give up
+ *   because of a conflicting change. The result then has the status `CHANGED_MEANWHILE`.
  */
 export async function patchLatest<T>(
   path: string,
-  patchFor: (latest: T) => Values | undefined,
+  patchFor: (latest: T) => Promise<Values | undefined> | Values | undefined,
 ): Promise<WriteResult<T>> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const latest = await send<T>("GET", path);
     if (!latest.ok) return latest;
 
-    const patch = patchFor(latest.document);
+    const patch = await patchFor(latest.document);
     if (patch === undefined) break;
+    if (Object.keys(patch).length === 0) return latest;
 
     const result = await send<T>("PATCH", path, patch, { ifMatch: latest.etag });
     if (result.ok || result.status !== CHANGED_MEANWHILE) return result;

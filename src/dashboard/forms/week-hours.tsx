@@ -1,6 +1,7 @@
 import "./week-hours.css";
-import { WEEKDAYS, type WrittenHours } from "#base/time/week";
-import { useLocale } from "../texts/locale.ts";
+import { WEEKDAYS, type Weekday, type WrittenHours } from "#base/time/week";
+import { type Locale, useLocale } from "../texts/locale.ts";
+import type { FieldTexts } from "./conflict-dialog.tsx";
 import { settingsTexts } from "./settings-texts.ts";
 
 interface Props {
@@ -46,4 +47,14 @@ export function WeekHours({ days, change }: Props) {
     );
   });
   return <div>{rows}</div>;
+}
+
+/** Presents a field whose last key is a weekday, and whose value is that day's hours. */
+export function dayTexts(locale: Locale): Required<FieldTexts> {
+  const { format } = locale;
+  return {
+    labelOf: (path) => format.formats.weekday(WEEKDAYS.indexOf(path.at(-1) as Weekday), "long"),
+    textOf: (_, hours) =>
+      hours === "closed" ? settingsTexts(locale).t("closed") : format.hours(String(hours)),
+  };
 }

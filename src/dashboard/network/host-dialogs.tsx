@@ -7,6 +7,7 @@ import { send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
@@ -130,40 +131,50 @@ function LabelForm({ host, close, closing }: FormProps) {
   const { mac, person } = host;
   const [name, setName] = useState(host.name ?? "");
   const [isWatched, setWatched] = useState(host.watched === true);
+  const { saveEdit, conflictDialog } = useSaveEdit();
+  const [base] = useState(hostLabel(host));
 
   const save = () => {
-    const label = { name, ...(isWatched && person === undefined && { watched: true }) };
-    const path = `/v1/network/${mac}`;
-    return closing(name.trim() === "" ? send("DELETE", path) : send("PUT", path, label));
+    const edited = { name: name.trim() || undefined, watched: isWatched && person === undefined };
+    // Two people can't change a checkbox in different ways, so only the name can conflict.
+    const labelOf = () => t("hostName");
+    return closing(saveEdit(`/v1/network/${mac}`, { base, edited, valuesOf: hostLabel, labelOf }));
   };
   return (
-    <Form button={tCommon("save")} submit={save} cancel={close}>
-      <label>
-        {t("hostName")}
-        <input
-          value={name}
-          placeholder={t("nameExample")}
-          maxLength={HOST_NAME_LENGTH_MAX}
-          autocomplete="off"
-          required={isWatched}
-          pattern={isWatched ? ".*\\S.*" : undefined}
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
-      {person === undefined ? (
-        <label class="tick">
+    <>
+      <Form button={tCommon("save")} submit={save} cancel={close}>
+        <label>
+          {t("hostName")}
           <input
-            type="checkbox"
-            checked={isWatched}
-            onChange={(event) => setWatched(event.currentTarget.checked)}
+            value={name}
+            placeholder={t("nameExample")}
+            maxLength={HOST_NAME_LENGTH_MAX}
+            autocomplete="off"
+            required={isWatched}
+            pattern={isWatched ? ".*\\S.*" : undefined}
+            onInput={(event) => setName(event.currentTarget.value)}
           />
-          {t("watch")}
         </label>
-      ) : (
-        <p class="note">{t("belongsTo", { name: person })}</p>
-      )}
-    </Form>
+        {person === undefined ? (
+          <label class="tick">
+            <input
+              type="checkbox"
+              checked={isWatched}
+              onChange={(event) => setWatched(event.currentTarget.checked)}
+            />
+            {t("watch")}
+          </label>
+        ) : (
+          <p class="note">{t("belongsTo", { name: person })}</p>
+        )}
+      </Form>
+      {conflictDialog}
+    </>
   );
+}
+
+function hostLabel({ name, watched }: HostDocument) {
+  return { name, watched: watched === true };
 }
 
 function OwnerForm({ host, people, close, closing }: FormProps) {

@@ -8,12 +8,12 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import { roomHref } from "../browser/route.ts";
 import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { DeviceList } from "../devices/device-list.tsx";
-import { RoomNames, roomOfName } from "../devices/room-choice.tsx";
+import { RoomNames, roomOfName, useNameAndRoomTexts } from "../devices/room-choice.tsx";
 import { SubjectPage } from "../devices/subject-page.tsx";
 import { type Fields, Form } from "../forms/forms.tsx";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -117,13 +117,20 @@ function PiActions({ office, pi, removed }: Props & { removed(message: string): 
 /** The name and room of a Pi. They take precedence over its configuration file. */
 function RenamePi({ office, pi, close }: Props & { close(): void }) {
   const t = useTexts("common");
+  const texts = useNameAndRoomTexts();
+  const { saveEdit, conflictDialog } = useSaveEdit();
+  const valuesOf = ({ name, room, pending }: NodeDocument) => ({ name, room, ...pending });
+  const [base] = useState(valuesOf(pi));
+  const [shownRoom] = useState(roomName(base.room));
+
   const save = async (fields: Fields) => {
     const name = fields.name?.trim();
     const room = fields.room?.trim();
-    const result = await send("PATCH", `/v1/nodes/${pi.id}`, {
-      name: name ? roomKey(name) : pi.name,
-      room: room ? roomOfName(room, office) : pi.room,
-    });
+    const edited = {
+      name: name ? roomKey(name) : base.name,
+      room: room && room !== shownRoom ? roomOfName(room, office) : base.room,
+    };
+    const result = await saveEdit(`/v1/nodes/${pi.id}`, { base, edited, valuesOf, ...texts });
     if (result.ok) close();
     return result;
   };
@@ -133,14 +140,15 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
       <Form button={t("save")} submit={save} cancel={close}>
         <label>
           {t("name")}
-          <input name="name" defaultValue={pi.name} {...field} />
+          <input name="name" defaultValue={base.name} {...field} />
         </label>
         <label>
           {t("room")}
-          <input name="room" defaultValue={roomName(pi.room)} list="rooms" {...field} />
+          <input name="room" defaultValue={shownRoom} list="rooms" {...field} />
         </label>
       </Form>
       <RoomNames office={office} id="rooms" />
+      {conflictDialog}
     </Dialog>
   );
 }

@@ -7,14 +7,8 @@ import type { FeedCheckDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import {
-  CHANGED_MEANWHILE,
-  errorText,
-  type FailedRequest,
-  send,
-  type WriteResult,
-} from "../connection/requests.ts";
-import { patchLatest } from "../forms/patch-latest.ts";
+import { errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
 import { compareNames, roomName, roomText } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
@@ -42,8 +36,9 @@ export function RoomPanel({ office, room, close }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
   const [edited, setEdited] = useState<Edited>({});
-  // The room as it was before the first edit.
+  // The room, with each field as it was before the user edited it.
   const [seen, setSeen] = useState<RoomDocument>();
+  const { saveEdit, conflictDialog } = useSaveEdit();
   const [address, setAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [status, setStatus] = useState("");
@@ -61,7 +56,9 @@ export function RoomPanel({ office, room, close }: Props) {
   );
 
   const edit = (fields: Edited) => {
-    setSeen(seen ?? room);
+    // Fields follow the Pi until they are edited, so only the edited ones keep their old values.
+    const frozen = Object.entries(seen ?? {}).filter(([field]) => field in edited);
+    setSeen(room && { ...room, ...Object.fromEntries(frozen) });
     setEdited({ ...edited, ...fields });
   };
 
@@ -69,6 +66,23 @@ export function RoomPanel({ office, room, close }: Props) {
     const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
     setStatus("");
     setError(isTaken ? t("nameTaken", { name: name.trim() }) : errorText(failed, tCommon));
+  };
+
+  const saveRoom = (before: RoomDocument | undefined) => {
+    if (before === undefined) return send<RoomDocument>("POST", "/v1/rooms", valuesOf(edited));
+
+    const labels = {
+      name: tCommon("name"),
+      floor: tCommon("floorLabel"),
+      building: t("building"),
+      bookable: t("bookable"),
+    };
+    return saveEdit<RoomDocument>(`/v1/rooms/${before.room}`, {
+      base: valuesOf(before),
+      edited: valuesOf({ ...before, ...edited }),
+      valuesOf,
+      labelOf: ([field]) => labels[field as keyof Edited],
+    });
   };
 
   const store = async () => {
@@ -80,10 +94,9 @@ export function RoomPanel({ office, room, close }: Props) {
     const read = feed ? await send("POST", "/v1/calendars/check", { address: feed }) : undefined;
     if (read?.ok === false) return fail(read);
 
-    const saved = await saveRoom(seen ?? room, edited);
-    // After a conflict, the next attempt starts from the room that the page shows now.
-    if (saved.ok || saved.status === CHANGED_MEANWHILE) setSeen(undefined);
+    const saved = await saveRoom(seen ?? room);
     if (!saved.ok) return fail(saved);
+    setSeen(undefined);
     setEdited({});
 
     const calendarPath = `/v1/calendars/${saved.document.room}`;
@@ -113,71 +126,74 @@ export function RoomPanel({ office, room, close }: Props) {
   };
 
   return (
-    <section class="panel room-panel" aria-labelledby="room-panel-title">
-      <h3 id="room-panel-title">{room ? t("settings") : t("newRoom")}</h3>
-      <form onSubmit={submitting(save)} onInput={() => setError("")}>
-        <div>
-          <label for="room-name">{tCommon("name")}</label>
-          <input
-            id="room-name"
-            ref={focusOnOpen}
-            value={name}
-            maxLength={ROOM_NAME_LENGTH_MAX}
-            dir="auto"
-            autocomplete="off"
-            required
-            onInput={(event) => edit({ name: event.currentTarget.value })}
-          />
-        </div>
-        {placeField("floor", tCommon("floorLabel"))}
-        {placeField("building", t("building"))}
-        <div class="wide">
-          <label>
+    <>
+      <section class="panel room-panel" aria-labelledby="room-panel-title">
+        <h3 id="room-panel-title">{room ? t("settings") : t("newRoom")}</h3>
+        <form onSubmit={submitting(save)} onInput={() => setError("")}>
+          <div>
+            <label for="room-name">{tCommon("name")}</label>
             <input
-              type="checkbox"
-              checked={edited.bookable ?? room?.bookable ?? true}
-              onChange={(event) => edit({ bookable: event.currentTarget.checked })}
-            />{" "}
-            {t("bookable")}
-          </label>
-          <p class="note">{t("bookableHint")}</p>
-        </div>
-        <div class="wide">
-          <label for="room-calendar">{t("calendar")}</label>
-          <input
-            id="room-calendar"
-            value={address}
-            maxLength={ADDRESS_LENGTH_MAX}
-            placeholder="https://"
-            inputMode="url"
-            autocomplete="off"
-            aria-describedby="room-calendar-hint"
-            onInput={(event) => setAddress(event.currentTarget.value)}
-          />
-          <p class="note" id="room-calendar-hint">
-            {hasCalendar ? t("calendarIsSet") : t("calendarHint")}
-          </p>
-          {hasCalendar && (
-            <SmallButton onClick={() => removeCalendar(room.room)}>
-              {t("removeCalendar")}
-            </SmallButton>
+              id="room-name"
+              ref={focusOnOpen}
+              value={name}
+              maxLength={ROOM_NAME_LENGTH_MAX}
+              dir="auto"
+              autocomplete="off"
+              required
+              onInput={(event) => edit({ name: event.currentTarget.value })}
+            />
+          </div>
+          {placeField("floor", tCommon("floorLabel"))}
+          {placeField("building", t("building"))}
+          <div class="wide">
+            <label>
+              <input
+                type="checkbox"
+                checked={edited.bookable ?? room?.bookable ?? true}
+                onChange={(event) => edit({ bookable: event.currentTarget.checked })}
+              />{" "}
+              {t("bookable")}
+            </label>
+            <p class="note">{t("bookableHint")}</p>
+          </div>
+          <div class="wide">
+            <label for="room-calendar">{t("calendar")}</label>
+            <input
+              id="room-calendar"
+              value={address}
+              maxLength={ADDRESS_LENGTH_MAX}
+              placeholder="https://"
+              inputMode="url"
+              autocomplete="off"
+              aria-describedby="room-calendar-hint"
+              onInput={(event) => setAddress(event.currentTarget.value)}
+            />
+            <p class="note" id="room-calendar-hint">
+              {hasCalendar ? t("calendarIsSet") : t("calendarHint")}
+            </p>
+            {hasCalendar && (
+              <SmallButton onClick={() => removeCalendar(room.room)}>
+                {t("removeCalendar")}
+              </SmallButton>
+            )}
+          </div>
+          {error !== "" && (
+            <p class="wide" role="alert">
+              {error}
+            </p>
           )}
-        </div>
-        {error !== "" && (
-          <p class="wide" role="alert">
-            {error}
+          <p class="wide actions">
+            <button type="submit" aria-busy={isBusy}>
+              {room ? tCommon("save") : t("add")}
+            </button>
+            <SecondaryButton onClick={close}>{tCommon("close")}</SecondaryButton>
+            <span role="status">{status}</span>
           </p>
-        )}
-        <p class="wide actions">
-          <button type="submit" aria-busy={isBusy}>
-            {room ? tCommon("save") : t("add")}
-          </button>
-          <SecondaryButton onClick={close}>{tCommon("close")}</SecondaryButton>
-          <span role="status">{status}</span>
-        </p>
-      </form>
-      {room && <DeleteRoom room={room.room} />}
-    </section>
+        </form>
+        {room && <DeleteRoom room={room.room} />}
+      </section>
+      {conflictDialog}
+    </>
   );
 }
 
@@ -214,25 +230,14 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
   );
 }
 
-/** Adds a room, or saves its edited fields unless somebody else has changed them since `seen`. */
-async function saveRoom(
-  seen: RoomDocument | undefined,
-  edited: Edited,
-): Promise<WriteResult<RoomDocument>> {
-  const fields = {
-    ...edited,
-    name: edited.name?.trim(),
-    floor: edited.floor?.trim(),
-    building: edited.building?.trim(),
+/** The fields that the panel edits. An empty floor or building is left out. */
+function valuesOf({ name, floor, building, bookable }: Edited | RoomDocument) {
+  return {
+    name: name?.trim(),
+    floor: floor?.trim() || undefined,
+    building: building?.trim() || undefined,
+    bookable,
   };
-  if (seen === undefined) return send("POST", "/v1/rooms", fields);
-
-  const names = Object.keys(edited) as (keyof Edited)[];
-  if (names.length === 0) return { ok: true, document: seen };
-
-  return patchLatest<RoomDocument>(`/v1/rooms/${seen.room}`, (latest) =>
-    names.some((name) => latest[name] !== seen[name]) ? undefined : fields,
-  );
 }
 
 /** Asks the Pi first, so that nobody confirms a deletion which is then refused. */

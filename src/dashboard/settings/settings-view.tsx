@@ -32,7 +32,7 @@ interface Props {
 export function SettingsView({ office, page, part }: Props) {
   const locale = useLocale();
   const texts = useMemo(() => settingsTexts(locale), [locale]);
-  const settings = useSettings(texts);
+  const settings = useSettings(texts, office);
   const { loaded } = settings;
   const context = {
     texts,
@@ -65,6 +65,7 @@ export function SettingsView({ office, page, part }: Props) {
           <SaveBar page={page} settings={settings} />
         </div>
       </div>
+      {settings.conflictDialog}
     </FormContext.Provider>
   );
 }
@@ -167,7 +168,7 @@ function SaveBar({ page, settings }: PageProps) {
       </div>
       <SignInAfter error={message?.text} />
       {undo !== undefined && (
-        <SecondaryButton onClick={() => void settings.save(undo, texts.t("undone"))}>
+        <SecondaryButton onClick={() => void settings.saveChange(undo, texts.t("undone"))}>
           {texts.t("undo")}
         </SecondaryButton>
       )}

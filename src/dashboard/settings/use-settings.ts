@@ -1,18 +1,19 @@
 import { useEffect, useState } from "preact/hooks";
-import { isMapping, mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
+import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { pagesOf } from "#office/settings/shared/settings-pages";
 import { useShared } from "../browser/shared.ts";
 import { useInterval } from "../browser/use-now.ts";
-import { CHANGED_MEANWHILE, errorText, fetchDocument } from "../connection/requests.ts";
+import type { LiveOffice } from "../connection/office.ts";
+import { errorText, fetchDocument, send, type WriteResult } from "../connection/requests.ts";
 import { RETRY_MS, useUser } from "../connection/user.ts";
 import type { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
-import { patchLatest } from "../forms/patch-latest.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { useLocale } from "../texts/locale.ts";
-import { isConflicting, rebased } from "./concurrent-edits.ts";
-import { settingsDraft } from "./draft.ts";
+import { type SettingsDraft, settingsDraft } from "./draft.ts";
+import { settingFields } from "./setting-fields.ts";
 
 const PATH = "/v1/settings";
 /** Only administrators can read these sections. */
@@ -23,16 +24,19 @@ interface Loaded {
   readonly stored: SettingsDocument;
 }
 
+type SettingsChange = Pick<SettingsDraft, "base" | "values">;
+
 interface Message {
   readonly text: string;
   /** The change that takes back what was saved. */
-  readonly undo?: Values;
+  readonly undo?: SettingsChange;
 }
 
 export type EditedSettings = ReturnType<typeof useSettings>;
 
 /** The office's settings with the person's changes, and the actions that all pages share. */
-export function useSettings(texts: SettingsTexts) {
+export function useSettings(texts: SettingsTexts, office: LiveOffice) {
+  const { saveEdit, conflictDialog } = useSaveEdit();
   const locale = useLocale();
   const { loaded, hasFailed, reload } = useStored();
   const draft = useShared(settingsDraft);
@@ -44,28 +48,50 @@ export function useSettings(texts: SettingsTexts) {
     ([name]) => draft?.isComplete === false && INTEGRATIONS.includes(name),
   );
   const values = { ...Object.fromEntries(added), ...(draft?.values ?? stored) };
-  // Only what the person changed is sent, so what others have changed meanwhile stays.
   const changes = draft && patchBetween(draft.base, draft.values);
 
-  /** `before`: the settings that the patch was made for. */
-  const save = async (patch: Values, done: string, before = stored) => {
-    const result = await patchLatest<SettingsDocument>(PATH, (latest) =>
-      isConflicting(patch, before, latest.values) ? undefined : patch,
-    );
+  const report = async (result: WriteResult, success: Message) => {
     if (result.ok) {
-      const undo = undoOf(patch, before);
       await reload();
-      // Other changes stay: those typed in the meantime, and all if this was not the draft.
-      if (patch === changes && settingsDraft.value === draft) settingsDraft.set(undefined);
       setMistakes(new Map());
-      return setMessage({ text: done, undo });
+      return setMessage(success);
     }
 
-    if (result.status === CHANGED_MEANWHILE) rebaseDraft(await reload());
-
     const wrong = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
-    setMistakes(new Map(wrong.map((one) => [one.place.slice(1).join("."), one])));
+    setMistakes(new Map(wrong.map((mistake) => [mistake.place.slice(1).join("."), mistake])));
     setMessage({ text: wrong.length > 0 ? texts.t("mistakes") : errorText(result, locale.t) });
+  };
+  const save = async (patch: Values, done: string) =>
+    report(await send("PATCH", PATH, patch), { text: done });
+  /** Resolves to whether the change was saved. */
+  const saveChange = async ({ base, values: edited }: SettingsChange, done: string) => {
+    let replaced = base;
+    const result = await saveEdit<SettingsDocument>(PATH, {
+      base,
+      edited,
+      valuesOf: (latest) => {
+        // If the session has expired, the integrations are hidden rather than deleted.
+        const hidden = Object.entries(base).filter(
+          ([name]) => !latest.is_complete && INTEGRATIONS.includes(name),
+        );
+        replaced = { ...Object.fromEntries(hidden), ...latest.values };
+        return replaced;
+      },
+      ...settingFields(loaded?.schema ?? {}, [edited, base], office, locale),
+    });
+
+    const undo = result.ok && { undo: { base: result.document.values, values: replaced } };
+    await report(result, { text: done, ...undo });
+    return result.ok;
+  };
+  const saveDraft = async () => {
+    if (draft === undefined) return discard();
+    if (!(await saveChange(draft, texts.t("saved")))) return;
+
+    // Anything that the user has typed in the meantime remains a draft.
+    const current = settingsDraft.value;
+    const hasMore = current !== undefined && current !== draft;
+    settingsDraft.set(hasMore ? { ...current, base: draft.values } : undefined);
   };
   const edit = (section: string, value: unknown) => {
     const base = { ...Object.fromEntries(added), ...(draft?.base ?? stored) };
@@ -94,7 +120,9 @@ export function useSettings(texts: SettingsTexts) {
     edit,
     discard,
     save,
-    saveDraft: () => (changes ? save(changes, texts.t("saved"), draft.base) : discard()),
+    saveChange,
+    saveDraft,
+    conflictDialog,
   };
 }
 
@@ -114,7 +142,6 @@ function useStored() {
     // A form that somebody fills in stays.
     setLoaded((last) => found ?? last);
     setFailed(found === undefined);
-    return found?.stored;
   };
   useEffect(() => {
     void reload();
@@ -125,27 +152,6 @@ function useStored() {
   }, [user]);
   useInterval(hasFailed ? RETRY_MS : undefined, reload);
   return { loaded, hasFailed, reload };
-}
-
-/** Shows the latest settings around the user's changes, so that the next save goes through. */
-function rebaseDraft(latest: SettingsDocument | undefined): void {
-  const draft = settingsDraft.value;
-  if (draft === undefined || latest === undefined) return;
-
-  const values = rebased(draft.values, draft.base, latest.values);
-  settingsDraft.set({ base: latest.values, values, isComplete: latest.is_complete });
-}
-
-/** The patch that takes back this one, and no change of anybody else. */
-function undoOf(patch: Values, before: Values, depth = 0): Values {
-  const back = Object.entries(patch).map(([key, value]) => {
-    const isNested = isMapping(value) && (depth === 0 || isMapping(before[key]));
-    return [
-      key,
-      isNested ? undoOf(value, mappingOf(before[key]), depth + 1) : (before[key] ?? null),
-    ];
-  });
-  return Object.fromEntries(back);
 }
 
 async function fetchSettings(): Promise<Loaded | undefined> {

@@ -5,11 +5,12 @@ import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "#base/t
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
-import { send } from "../connection/requests.ts";
+import { send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
-import { WeekHours } from "../forms/week-hours.tsx";
+import { useSaveEdit } from "../forms/use-save-edit.tsx";
+import { dayTexts, WeekHours } from "../forms/week-hours.tsx";
 import { Folded } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -94,21 +95,32 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
 function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const tCommon = useTexts("common");
   const t = useTexts("week");
-  const [edited, setEdited] = useState<WrittenHours>();
-  const days = edited ?? thermostat.hours;
-  const save = async (hours: WrittenHours | null) => {
-    const result = await send("PATCH", `/v1/thermostats/${thermostat.room}`, { hours });
-    if (result.ok) setEdited(undefined);
+  const locale = useLocale();
+  const { saveEdit, conflictDialog } = useSaveEdit();
+  const [draft, setDraft] = useState<{ base: WrittenHours; days: WrittenHours }>();
+  const { base = thermostat.hours, days = base } = draft ?? {};
+  const path = `/v1/thermostats/${thermostat.room}`;
+
+  const finish = (result: WriteResult) => {
+    if (result.ok) setDraft(undefined);
     return result;
   };
+  const save = () =>
+    saveEdit<ThermostatDocument>(path, {
+      base: { hours: base },
+      edited: { hours: days },
+      valuesOf: ({ hours }) => ({ hours }),
+      ...dayTexts(locale),
+    }).then(finish);
+  const reset = () => send("PATCH", path, { hours: null }).then(finish);
+
   return (
     <Folded title={t("changeHours")}>
-      <Form button={tCommon("save")} success={t("saved")} submit={() => save(days)}>
-        <WeekHours days={days} change={setEdited} />
+      <Form button={tCommon("save")} success={t("saved")} submit={save}>
+        <WeekHours days={days} change={(next) => setDraft({ base, days: next })} />
       </Form>
-      {thermostat.own_hours && (
-        <Form button={t("useOfficeHours")} submit={() => save(null)} isMinor />
-      )}
+      {thermostat.own_hours && <Form button={t("useOfficeHours")} submit={reset} isMinor />}
+      {conflictDialog}
     </Folded>
   );
 }

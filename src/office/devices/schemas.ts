@@ -121,7 +121,7 @@ export const newDeviceBody = v.pipe(
     ),
     ...deviceFields,
   }),
-  v.examples([{ device_id: "desk", ...EXAMPLE_DEVICE }]),
+  v.examples([EXAMPLE_DEVICE]),
 );
 
 export const devicePatchBody = v.pipe(

@@ -1,16 +1,24 @@
 import * as v from "valibot";
-import { audienceOf } from "#feature/caller";
+import { mergePatch } from "#base/settings/values";
+import { audienceOf, meets } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
-import type { Operation } from "#feature/operation";
+import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
 import { deviceIp } from "#firmware-bridge/network/arp-table";
 import { labelChange } from "./changes.ts";
 import { macParameter } from "./mac-parameter.ts";
 import type { Network } from "./network.ts";
 import { hostFor } from "./privacy.ts";
-import { hostLabelBody, hostSchema, subnetSchema } from "./schemas.ts";
+import {
+  type HostLabel,
+  hostLabelBody,
+  hostPatchBody,
+  hostSchema,
+  subnetSchema,
+} from "./schemas.ts";
 import { personKey } from "./shared/person-name.ts";
+import { labelTable } from "./tables.ts";
 
 export const networkOperations: readonly Operation<Network>[] = [
   operation({
@@ -46,6 +54,7 @@ export const networkOperations: readonly Operation<Network>[] = [
     summary: "Get a host",
     params: v.object({ mac: macParameter }),
     returns: hostSchema,
+    versionOf: labelVersion,
     answers: { 404: "There is no host with this MAC address." },
     run: ({ params, caller }, network) => {
       const hosts = network.list().map((host) => hostFor(audienceOf(caller), host));
@@ -61,14 +70,38 @@ export const networkOperations: readonly Operation<Network>[] = [
     needs: "admin",
     params: v.object({ mac: macParameter }),
     body: hostLabelBody,
+    versionOf: labelVersion,
     answers: { 204: "The changes were saved.", 409: "A personal device can't be watched." },
     run: ({ params, body, caller }) => caller.change([labelChange(params.mac, body)]),
+  }),
+  operation({
+    at: "PATCH /v1/network/{mac}",
+    summary: "Update a host's name, or whether it is watched, with a JSON Merge Patch",
+    needs: "admin",
+    params: v.object({ mac: macParameter }),
+    body: hostPatchBody,
+    versionOf: labelVersion,
+    answers: {
+      204: "The changes were saved.",
+      409: "The host can't be watched, because it is a personal device or has no name.",
+    },
+    run: ({ params: { mac }, body, caller, context }) => {
+      const stored = labelTable.get(context.replica, mac);
+      const { name, watched } = mergePatch(stored, body) as Partial<HostLabel>;
+      if (name === undefined && watched) {
+        throw new Refused(409, "A watched host needs a name. Name it, or stop watching it.");
+      }
+
+      const label = name === undefined ? undefined : { name, ...(watched && { watched }) };
+      return caller.change([labelChange(mac, label)]);
+    },
   }),
   operation({
     at: "DELETE /v1/network/{mac}",
     summary: "Remove a host's name, and stop watching the host",
     needs: "admin",
     params: v.object({ mac: macParameter }),
+    versionOf: labelVersion,
     answers: { 204: "The name was removed, and the host is no longer watched." },
     run: ({ params, caller }) => caller.change([labelChange(params.mac)]),
   }),
@@ -80,3 +113,9 @@ export const networkOperations: readonly Operation<Network>[] = [
     read: (_, network: Network) => network.subnets(),
   }),
 ];
+
+/** The ETag of a host covers its label. A name can be private, so only administrators get one. */
+function labelVersion({ params, caller, context }: Call<{ mac: string }>): unknown {
+  if (!meets(caller, "admin")) return undefined;
+  return labelTable.get(context.replica, params.mac) ?? {};
+}

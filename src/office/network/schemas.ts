@@ -45,6 +45,15 @@ export const hostLabelBody = v.pipe(
 );
 export type HostLabel = v.InferOutput<typeof hostLabelBody>;
 
+export const hostPatchBody = v.pipe(
+  v.strictObject({
+    name: v.exactOptional(v.nullable(hostLabelBody.entries.name)),
+    watched: v.exactOptional(v.nullable(v.boolean())),
+  }),
+  v.description("The fields to change. Set a field to null to clear it."),
+  v.examples([{ name: "Printer" }]),
+);
+
 /** Why no Pi can tell whether a host is here. */
 export const UNKNOWN_REASONS = [
   "never-seen",

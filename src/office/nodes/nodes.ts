@@ -25,6 +25,8 @@ export interface NodeView extends Contact {
   readonly connections: readonly NodeId[];
   /** It has stopped for an update or a restart, and is expected back. */
   readonly isRestarting?: true;
+  /** The name and room that an administrator has chosen, until the node has applied them. */
+  readonly pending?: { readonly name: string; readonly room: string };
 }
 
 /**

@@ -41,11 +41,18 @@ export class Nodes {
 
   list(): readonly NodeView[] {
     const { replica, self, clock } = this.context;
-    return nodeViews(replica, self, clock.monotonicMs(), this.arrivals()).map((pi) =>
-      pi.state === "stopped" && isRestarting(replica, pi.id, pi.ageMs)
-        ? { ...pi, isRestarting: true }
-        : pi,
-    );
+    return nodeViews(replica, self, clock.monotonicMs(), this.arrivals())
+      .map((pi) =>
+        pi.state === "stopped" && isRestarting(replica, pi.id, pi.ageMs)
+          ? { ...pi, isRestarting: true as const }
+          : pi,
+      )
+      .map((pi) => this.withPending(pi));
+  }
+
+  private withPending(pi: NodeView): NodeView {
+    const { name = pi.name, room = pi.room } = piTable.get(this.context.replica, pi.id) ?? {};
+    return name === pi.name && room === pi.room ? pi : { ...pi, pending: { name, room } };
   }
 
   /** True if this Pi reaches at most half of the office. The rest may be dead, or cut off. */

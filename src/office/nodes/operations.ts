@@ -1,11 +1,12 @@
 import * as v from "valibot";
 import { described, list, textParameter } from "#feature/fields";
-import type { Operation } from "#feature/operation";
+import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
 import type { NodeView } from "./nodes.ts";
 import type { Nodes } from "./office-nodes.ts";
 import type { ScrapeTargetDocument } from "./schemas.ts";
 import { meshSchema, nodeDocument, nodeSchema, scrapeTargetSchema } from "./schemas.ts";
+import { piTable } from "./tables.ts";
 
 export const NO_SUCH_NODE = "There is no Pi with this ID or name.";
 export const nodeParams = v.object({
@@ -24,6 +25,7 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
     summary: "Get a Pi",
     params: nodeParams,
     returns: nodeSchema,
+    versionOf: nodeVersion,
     answers: { 404: NO_SUCH_NODE },
     run: ({ params }, nodes) => nodeDocument(knownNode(params.id, nodes)),
   }),
@@ -61,6 +63,12 @@ export function knownNode(text: string, nodes: Pick<Nodes, "list">): NodeView {
     404,
     "There is no Pi with this ID or name, or several Pis share the name. See GET /v1/nodes.",
   );
+}
+
+/** The ETag of a Pi covers the name and the room that administrators have given it. */
+export function nodeVersion({ params, context }: Call<{ id: string }>, nodes: Nodes): unknown {
+  const node = findNode(params.id, nodes);
+  return node && (piTable.get(context.replica, node.id) ?? {});
 }
 
 const LOOPBACK_HOST = /^(?:127\.[\d.]+|\[::1\])$/;

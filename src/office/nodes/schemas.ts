@@ -30,6 +30,10 @@ export const nodeSchema = v.object({
     "The time since the Pi was last heard from, or 0 while it is online.",
   ),
   connections: described(list(nodeId), "The other Pis that this Pi is connected to."),
+  pending: optionalField(
+    v.object({ name: v.string(), room: v.string() }),
+    "The name and room that an administrator has chosen, if the Pi hasn't applied them yet.",
+  ),
 });
 export type NodeDocument = v.InferOutput<typeof nodeSchema>;
 
@@ -40,12 +44,15 @@ export function nodeDocument(node: NodeView): NodeDocument {
 
 export const nodeBody = v.pipe(
   v.strictObject({
-    name: v.exactOptional(name('Use up to 63 lower-case letters, digits, "-", "_" and ".".')),
+    name: v.exactOptional(
+      v.nullable(name('Use up to 63 lower-case letters, digits, "-", "_" and ".".')),
+    ),
     room: optionalField(
-      roomOfRequest,
+      v.nullable(roomOfRequest),
       "The key or name of a room. If the room doesn't exist, it is created.",
     ),
   }),
+  v.description("The fields to change. With null, the Pi uses its own configuration again."),
   v.examples([{ room: "meeting-room" }]),
 );
 

@@ -1,6 +1,7 @@
+import { mappingOf, mergePatch } from "#base/settings/values";
 import { type Operation, operation } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
-import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
+import { knownNode, NO_SUCH_NODE, nodeParams, nodeVersion } from "../nodes/operations.ts";
 import { nodeBody, nodeDocument, nodeSchema } from "../nodes/schemas.ts";
 import { piTable } from "../nodes/tables.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -15,6 +16,7 @@ export const nodeWriteOperations: readonly Operation[] = [
     params: nodeParams,
     body: nodeBody,
     returns: nodeSchema,
+    versionOf: (call) => nodeVersion(call, call.context.use(nodesFeature)),
     answers: {
       200: "The updated Pi. If the Pi is offline, the change takes effect when it is back online.",
       404: NO_SUCH_NODE,
@@ -23,14 +25,12 @@ export const nodeWriteOperations: readonly Operation[] = [
     run: async ({ params, body, caller, context: { replica, use } }) => {
       const node = knownNode(params.id, use(nodesFeature));
       const place = body.room ? existingOrAdded(body.room, use(roomsFeature)) : undefined;
-      const value = {
-        ...piTable.get(replica, node.id),
-        ...(body.name && { name: body.name }),
-        ...(place && { room: place.room }),
-      };
+      const patch = { ...body, ...(place && { room: place.room }) };
+      const value = mappingOf(mergePatch(piTable.get(replica, node.id), patch));
 
       await caller.change([...(place?.changes ?? []), piTable.change(node.id, value)]);
-      return { ...nodeDocument(node), ...value } as ReturnType<typeof nodeDocument>;
+      const updated = knownNode(node.id, use(nodesFeature));
+      return { ...nodeDocument(updated), ...value } as ReturnType<typeof nodeDocument>;
     },
   }),
 ];

@@ -1,10 +1,11 @@
 // Shows, adds, changes and deletes rooms.
 
 import * as v from "valibot";
+import { mergePatch } from "#base/settings/values";
 import { ROOM_NAME_PATTERN } from "#base/text/room-name";
 import { described, list, optionalField, roomParameter, textParameter } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
-import { roomChange } from "../rooms/changes.ts";
+import { type RoomFields, roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
 import { additionOf, deletionOf } from "../rooms/room-life.ts";
@@ -52,7 +53,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
   }),
   operation({
     at: "PATCH /v1/rooms/{room}",
-    summary: 'Update a room (send only the fields to change, and "" to clear a floor or building)',
+    summary: "Update a room with a JSON Merge Patch",
     needs: "admin",
     params: ofRoom,
     body: roomSettingsBody,
@@ -60,9 +61,10 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     answers: { 404: NO_ROOM, 409: NAME_TAKEN },
     versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
     run: async ({ params, body, caller }, { rooms }) => {
-      const before = roomDocument(knownView(params.room, rooms));
-      await caller.change([roomChange(before, body)]);
-      return roomDocument(knownView(before.room, rooms));
+      const { room, name, floor, building, bookable } = knownView(params.room, rooms);
+      const fields = mergePatch({ name, floor, building, bookable }, body) as RoomFields;
+      await caller.change([roomChange({ room }, fields)]);
+      return roomDocument(knownView(room, rooms));
     },
   }),
   operation({

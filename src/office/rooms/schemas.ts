@@ -254,7 +254,16 @@ const newRoom = v.strictObject({
 export type NewRoom = v.InferOutput<typeof newRoom>;
 
 export const newRoomBody = v.pipe(newRoom, v.examples([{ name: "Library", floor: "2" }]));
-export const roomSettingsBody = v.pipe(v.partial(newRoom), v.examples([{ floor: "2" }]));
+export const roomSettingsBody = v.pipe(
+  v.strictObject({
+    name: v.exactOptional(v.nullable(roomOfRequest)),
+    floor: v.exactOptional(v.nullable(floorOrBuilding)),
+    building: v.exactOptional(v.nullable(floorOrBuilding)),
+    bookable: v.exactOptional(v.nullable(v.boolean("Use true or false."))),
+  }),
+  v.description("The fields to change. Set a field to null to restore its default."),
+  v.examples([{ floor: "2" }]),
+);
 
 export function roomDocument(room: FullRoomView): RoomDocument {
   const { state, likelihood } = room.occupancy ?? {};

@@ -3,7 +3,7 @@
 import type { Change } from "#base/change";
 import { groupBy } from "#base/group-by";
 import type { Random } from "#base/random";
-import { isMapping, mappingOf, type Values } from "#base/settings/values";
+import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";
 import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
@@ -49,9 +49,7 @@ export function ruleChange(name: string, rule: object): Change {
 }
 
 function merged(old: unknown, given: unknown): unknown {
-  if (!isMapping(given)) return given ?? undefined;
-  const fields = Object.entries({ ...mappingOf(old), ...given });
-  return Object.fromEntries(fields.filter(([, value]) => value !== null));
+  return mergePatch(old, given) ?? undefined;
 }
 
 /**

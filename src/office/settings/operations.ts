@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
-import { mappingOf, type Values } from "#base/settings/values";
+import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
@@ -8,6 +8,7 @@ import { ruleChange, settingChanges } from "./changes.ts";
 import {
   type RuleDocument,
   ruleBody,
+  rulePatchBody,
   ruleSchema,
   type SettingsDocument,
   settingsBody,
@@ -97,6 +98,20 @@ export const settingsOperations: readonly Operation[] = [
     versionOf: findRule,
     answers: { 200: "The updated rule.", 201: "The new rule.", 422: INVALID },
     run: (call) => saveRule(call, call.params.id, call.body),
+  }),
+  operation({
+    at: "PATCH /v1/rules/{id}",
+    summary: "Update a rule with a JSON Merge Patch",
+    needs: "admin",
+    params: ruleParams,
+    body: rulePatchBody,
+    returns: ruleSchema,
+    versionOf: findRule,
+    answers: { 200: "The updated rule.", 404: NO_SUCH_RULE, 422: INVALID },
+    run: (call) => {
+      const { id, rule } = knownRule(call);
+      return saveRule(call, id, mappingOf(mergePatch(rule, call.body)));
+    },
   }),
   operation({
     at: "DELETE /v1/rules/{id}",

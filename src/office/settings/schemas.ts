@@ -55,5 +55,11 @@ export const ruleBody = v.pipe(
   v.examples([{ kind: "co2", above: 1_200, say: "Please open a window." }]),
 );
 
+export const rulePatchBody = v.pipe(
+  v.record(v.string(), v.unknown()),
+  v.description("The fields of the rule to change. Set a field to null to remove it."),
+  v.examples([{ above: 1_100 }]),
+);
+
 export const ruleSchema = v.object({ id: v.string(), rule: v.record(v.string(), v.unknown()) });
 export type RuleDocument = v.InferOutput<typeof ruleSchema>;

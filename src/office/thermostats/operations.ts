@@ -1,13 +1,16 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
+import { mappingOf, mergePatch, type Values } from "#base/settings/values";
+import type { WrittenHours } from "#base/time/week";
 import { list, roomParameter } from "#feature/fields";
-import { type Operation, operation, orRefuse, Refused } from "#feature/operation";
+import { type Call, type Operation, operation, orRefuse, Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { checkVisitorTarget } from "../rooms/targets/targets.ts";
+import { settingsFeature } from "../settings/feature.ts";
 import {
   comfortCoolingChange,
   hoursChange,
@@ -33,6 +36,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     summary: "Get a room's thermostat",
     params,
     returns: thermostatSchema,
+    versionOf: thermostatVersion,
     answers: { 404: NONE },
     run: ({ params }, thermostats) => thermostatOf(params.room, thermostats),
   }),
@@ -43,6 +47,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     params,
     body: thermostatBody,
     returns: thermostatSchema,
+    versionOf: thermostatVersion,
     answers: {
       200: "The updated thermostat.",
       404: NONE,
@@ -63,13 +68,26 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       if (comfort_cooling !== undefined) changes.push(comfortCoolingChange(room, comfort_cooling));
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
-      if (hours !== undefined) changes.push(hoursChange(room, hours ?? undefined));
+      if (hours === null) changes.push(hoursChange(room, undefined));
+      if (hours) changes.push(hoursChange(room, patchHours(now.hours, hours, context)));
 
       await caller.change(changes);
       return thermostatOf(room, thermostats);
     },
   }),
 ];
+
+/** A room stores all seven days, so a day that the patch clears is copied from the office. */
+function patchHours(current: WrittenHours, patch: Values, { use }: Call["context"]): WrittenHours {
+  const { holidays: _, ...officeHours } = use(settingsFeature).now.week;
+  return { ...officeHours, ...mappingOf(mergePatch(current, patch)) };
+}
+
+/** The ETag of a thermostat covers its lasting settings, but not what it is doing. */
+function thermostatVersion({ params }: Call<{ room: string }>, thermostats: Thermostats): unknown {
+  const { mode, comfort, comfort_cooling, hours } = thermostatOf(params.room, thermostats);
+  return [mode, comfort, comfort_cooling, hours];
+}
 
 function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocument {
   const room = knownRoom(text, thermostats.context.use(roomsFeature));

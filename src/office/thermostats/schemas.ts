@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import type { WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
-import { writtenHours } from "#config/week-schema";
+import { hoursPatch } from "#config/week-schema";
 import { described, kind, list, optionalField, time, unit, word } from "#feature/fields";
 import { AWAITED_EVENTS, type NextChange, TIMED_EVENTS } from "./shared/next-change.ts";
 import { SHOWN_STATES, THERMOSTAT_OVERRIDES } from "./shared/states.ts";
@@ -137,9 +137,10 @@ export const thermostatBody = v.pipe(
         "and returns to the schedule.",
     ),
     hours: optionalField(
-      v.nullable(writtenHours),
-      "The room's own working hours, or null to use the office's hours. Only administrators " +
-        "can change them.",
+      v.nullable(hoursPatch),
+      "The room's own working hours, or null to use the office's hours. Send only the days " +
+        "to change. A day that is null gets the office's current hours. Only administrators can " +
+        "change the hours.",
     ),
   }),
   v.examples([{ mode: "heat" }]),

@@ -1,5 +1,5 @@
 import { EXIT, ExitError } from "#base/exit";
-import { mappingOf, type Values, withValue } from "#base/settings/values";
+import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
 import { findProblems } from "#config/check";
 import { parseText } from "#config/yaml-text";
@@ -120,7 +120,7 @@ async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): P
     throw new ExitError(EXIT.failed, `A device with the ID ${id} already exists.`);
   }
 
-  const before = { id, settings: { ...(former ?? settings), pi } };
+  const before = { id, stored: former, settings: { ...(former ?? settings), pi } };
   await save(cli, before, pairs, { password: needs_password, ...edits });
 }
 
@@ -131,7 +131,8 @@ async function add(cli: Cli, platform: string, pairs: string[], edits: Edits): P
 }
 
 async function set(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
-  await save(cli, await deviceOf(cli, wanted), pairs, edits);
+  const { id, settings } = await deviceOf(cli, wanted);
+  await save(cli, { id, stored: settings, settings }, pairs, edits);
 }
 
 async function remove(cli: Cli, wanted: string): Promise<void> {
@@ -140,10 +141,19 @@ async function remove(cli: Cli, wanted: string): Promise<void> {
   cli.report({ id, name }, `Removed "${name}". Its history is kept.\n`);
 }
 
-/** Stores a device with the changes from the command line. Without an id, the Pi chooses one. */
+interface Draft {
+  /** Without an ID, the Pi chooses one. */
+  readonly id?: string;
+  /** The stored settings, if the device already exists. */
+  readonly stored?: Values | undefined;
+  /** The settings to which the command line's changes are applied. */
+  readonly settings: Values;
+}
+
+/** Adds a device, or sends only the changes to an existing one. */
 async function save(
   cli: Cli,
-  before: { readonly id?: string; readonly settings: Values },
+  before: Draft,
   pairs: readonly string[],
   edits: Edits,
 ): Promise<void> {
@@ -161,9 +171,13 @@ async function save(
 
   const rooms = await roomsInUse(cli);
   const request = edits.password ? { ...body, password: await passwordOf(cli) } : body;
-  const answer = await (before.id === undefined
-    ? cli.api.send("POST", "/v1/devices", request)
-    : cli.api.send("PUT", `/v1/devices/${before.id}`, request));
+  const answer = await (before.stored === undefined
+    ? cli.api.send("POST", "/v1/devices", { ...request, device_id: before.id })
+    : cli.api.send(
+        "PATCH",
+        `/v1/devices/${before.id}`,
+        patchBetween(before.stored, request) ?? {},
+      ));
   const saved = cli.api.checked("/v1/devices", answer, deviceDetailsSchema);
 
   const { id, settings, warning } = saved;

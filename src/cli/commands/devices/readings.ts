@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import { type Degrees, differenceIn, toCelsius } from "#base/language/degrees";
 import { isKind, KINDS } from "#base/readings/kind";
+import { patchBetween } from "#base/settings/values";
 import { SECOND_MS } from "#base/time/time";
 import { actuatorSchema } from "#office/control/schemas";
 import { type DiscoveredDeviceDocument, discoveredDeviceSchema } from "#office/devices/schemas";
@@ -219,7 +220,8 @@ export async function chooseChannel(
   const names = choice.names.map((one) => ({ id: one, name: one }));
   const { id: used } = named(names, text, `${kind} channel`);
   if (used !== choice.used) {
-    await cli.api.send("PUT", `/v1/devices/${id}`, withChannel(settings, kind, used));
+    const patch = patchBetween(settings, withChannel(settings, kind, used)) ?? {};
+    await cli.api.send("PATCH", `/v1/devices/${id}`, patch);
   }
   cli.report({ id, kind, channel: used }, `"${name}" now uses the channel ${used} for ${kind}.\n`);
 }

@@ -221,7 +221,7 @@ async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly
 
 async function giveName(cli: Cli, text: string, name: string): Promise<void> {
   const { mac, watched = false } = await oneHost(cli, text);
-  await cli.api.send("PUT", `/v1/network/${mac}`, { name, ...(watched && { watched }) });
+  await cli.api.send("PATCH", `/v1/network/${mac}`, { name });
   cli.report({ mac, name, watched }, `${mac} is now called ${name}.\n`);
 }
 
@@ -238,7 +238,7 @@ async function removeName(cli: Cli, text: string): Promise<void> {
 
 async function watch(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await cli.api.send("PUT", `/v1/network/${mac}`, { name, watched: true });
+  await cli.api.send("PATCH", `/v1/network/${mac}`, { watched: true });
   cli.report(
     { mac, name, watched: true },
     `You'll be alerted if ${name} disappears from the network.\n`,
@@ -247,6 +247,6 @@ async function watch(cli: Cli, text: string): Promise<void> {
 
 async function unwatch(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await namedHost(cli, text);
-  await cli.api.send("PUT", `/v1/network/${mac}`, { name });
+  await cli.api.send("PATCH", `/v1/network/${mac}`, { watched: null });
   cli.report({ mac, name, watched: false }, `Stopped watching ${name}.\n`);
 }

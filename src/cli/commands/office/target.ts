@@ -78,7 +78,7 @@ async function target(
       );
     }
     const now = await thermostatIn(cli, await typedRoom(cli, room));
-    const update = setter(value, now, await cli.degrees());
+    const update = setter(value, await cli.degrees());
     await cli.api.send("PATCH", `/v1/thermostats/${now.room}`, update);
     return showThermostat(cli, now.room);
   }

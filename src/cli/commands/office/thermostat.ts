@@ -21,15 +21,15 @@ import {
 } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 
-type Setter = (text: string, now: ThermostatDocument, degrees: Degrees) => ThermostatUpdate;
+type Setter = (text: string, degrees: Degrees) => ThermostatUpdate;
 
 /** The request for each setting of a thermostat, from its value as a person writes it. */
 export const SETTERS: Readonly<Record<string, Setter>> = {
   mode: (text) => ({ mode: oneOf(THERMOSTAT_MODES, text) }),
-  comfort: (text, _now, degrees) => ({ comfort: degC(text, degrees) }),
-  "comfort-cooling": (text, _now, degrees) => ({ comfort_cooling: degC(text, degrees) }),
+  comfort: (text, degrees) => ({ comfort: degC(text, degrees) }),
+  "comfort-cooling": (text, degrees) => ({ comfort_cooling: degC(text, degrees) }),
   preset: (text) => ({ preset: oneOf([...PRESETS, "schedule"], text) }),
-  hours: (text, { hours }) => ({ hours: text === "office" ? null : withHours(hours, text) }),
+  hours: (text) => ({ hours: text === "office" ? null : parseDays(text) }),
 };
 
 function oneOf<const Word extends string>(words: readonly Word[], text: string): Word {
@@ -47,8 +47,8 @@ export function degC(text: string, degrees: Degrees): number {
   return value.value;
 }
 
-/** Changes the days that a text such as "mon-fri 09:00-17:00" names. The Pi checks the hours. */
-function withHours(before: WrittenHours, text: string): WrittenHours {
+/** Returns the days that a text such as "mon-fri 09:00-17:00" names. The Pi checks the hours. */
+function parseDays(text: string): Partial<WrittenHours> {
   const [, first, last = first, hours] = /^([a-z]{3,})(?:-([a-z]{3,}))? (\S+)$/i.exec(text) ?? [];
   const place = (name = "?") => WEEKDAYS.findIndex((day) => day.startsWith(name.toLowerCase()));
   if (place(first) < 0 || place(last) < place(first)) {
@@ -56,7 +56,7 @@ function withHours(before: WrittenHours, text: string): WrittenHours {
     throw new ExitError(EXIT.usage, `Write the hours like ${examples}.`);
   }
   const days = WEEKDAYS.slice(place(first), place(last) + 1);
-  return { ...before, ...Object.fromEntries(days.map((day) => [day, hours])) };
+  return Object.fromEntries(days.map((day) => [day, hours]));
 }
 
 export const allThermostats = (cli: Cli) =>

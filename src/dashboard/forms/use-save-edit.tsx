@@ -1,0 +1,54 @@
+// The way in which every form saves its changes to something that already exists.
+
+import { useState } from "preact/hooks";
+import { patchBetween, type Values, withValue } from "#base/settings/values";
+import type { WriteResult } from "../connection/requests.ts";
+import { ConflictDialog, type ConflictQuestion, type FieldTexts } from "./conflict-dialog.tsx";
+import { patchLatest } from "./patch-latest.ts";
+import { type FieldConflict, type MergeRules, mergeEdits } from "./three-way-merge.ts";
+
+/** All values have the shape of the resource's PATCH body. An empty field is undefined. */
+interface Edit<T> extends MergeRules, FieldTexts {
+  /** The values that the form showed when the user began to edit. */
+  readonly base: Values;
+  readonly edited: Values;
+  /** Extracts the same values from the resource's document. */
+  valuesOf(latest: T): Values;
+}
+
+/**
+ * `saveEdit` merges the user's changes with the latest version of a resource, and sends the
+ * difference as a JSON Merge Patch. If someone else has changed the same field, it first waits for
+ * the user's choice in `conflictDialog`, which must be rendered outside the form element.
+ */
+export function useSaveEdit() {
+  const [question, setQuestion] = useState<ConflictQuestion>();
+
+  const ask = async (conflicts: readonly FieldConflict[], texts: FieldTexts) => {
+    const conceded = await new Promise<readonly FieldConflict[] | undefined>((answer) =>
+      setQuestion({ conflicts, texts, answer }),
+    );
+    setQuestion(undefined);
+    return conceded;
+  };
+
+  function saveEdit<T>(path: string, edit: Edit<T>): Promise<WriteResult<T>> {
+    let { base, edited: mine } = edit;
+    return patchLatest<T>(path, async (latest) => {
+      const theirs = edit.valuesOf(latest);
+      const { values, conflicts } = mergeEdits({ base, mine, theirs }, edit);
+      const conceded = conflicts.length > 0 ? await ask(conflicts, edit) : [];
+      if (conceded === undefined) return undefined;
+
+      // If yet another change arrives before the patch, the user is only asked about that change.
+      base = theirs;
+      mine = conceded.reduce(
+        (chosen, field) => withValue(chosen, field.path, field.theirs),
+        values,
+      );
+      return patchBetween(theirs, mine) ?? {};
+    });
+  }
+
+  return { saveEdit, conflictDialog: question && <ConflictDialog {...question} /> };
+}

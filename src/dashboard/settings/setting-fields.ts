@@ -1,0 +1,56 @@
+import { mappingOf, type Values, valueAt } from "#base/settings/values";
+import { WEEKDAYS, type Weekday } from "#base/time/week";
+import type { LiveOffice } from "../connection/office.ts";
+import type { FieldTexts } from "../forms/conflict-dialog.tsx";
+import { type FormSchema, typeOfItem } from "../forms/form-schema.ts";
+import { settingsTexts } from "../forms/settings-texts.ts";
+import type { FieldPath, MergeRules } from "../forms/three-way-merge.ts";
+import { dayTexts } from "../forms/week-hours.tsx";
+import { ruleSentence } from "../rules/sentence.ts";
+import type { Locale } from "../texts/locale.ts";
+
+/**
+ * Describes how the office's settings are merged, and how they appear in a conflict.
+ *
+ * @param versions The settings in which to look up the type of a destination.
+ */
+export function settingFields(
+  schema: FormSchema,
+  versions: readonly Values[],
+  office: LiveOffice,
+  locale: Locale,
+): MergeRules & FieldTexts {
+  const texts = settingsTexts(locale);
+  const days = dayTexts(locale);
+  const schemaAt = (path: FieldPath) => {
+    const item = mappingOf(versions.map((all) => valueAt(all, path.slice(0, 2))).find(Boolean));
+    const descend = (field: FormSchema, name: string) =>
+      field.items ? typeOfItem(field, item) : (field.properties?.[name] ?? {});
+    return path.reduce(descend, schema);
+  };
+
+  return {
+    isAtomic: isRule,
+    defaultAt: (path) => schemaAt(path).default,
+    labelOf(path) {
+      if (isDay(path)) return days.labelOf(path);
+
+      // Several settings have the same title, such as "URL", so their sections are named too.
+      const titles = path.map((_, at) => texts.names.title(path.slice(0, at + 1).join(".")));
+      return [...new Set(titles)].join(" › ");
+    },
+    textOf(path, value) {
+      if (isDay(path)) return days.textOf(path, value);
+      if (isRule(path)) return ruleSentence(mappingOf(value), office, locale, texts);
+      return texts.value(schemaAt(path), path.join("."), value);
+    },
+  };
+}
+
+function isRule([section, id]: FieldPath): boolean {
+  return section === "rules" && id !== undefined;
+}
+
+function isDay([section, name]: FieldPath): boolean {
+  return section === "week" && WEEKDAYS.includes(name as Weekday);
+}
