@@ -73,7 +73,7 @@ test("the guide sets up an office with curl alone", async (context) => {
   const { values } = await node.send<SettingsDocument>("GET", "/v1/settings");
   assert.deepEqual(values.office, { time_zone: "Europe/Lisbon" });
   const events = await node.send<AuditEventDocument[]>("GET", "/v1/audit-log");
-  assert.equal(events.find(({ key }) => key === "device/desk")?.who, "Setup script");
+  assert.equal(events.find(({ key }) => key.startsWith("device/desk-"))?.who, "Setup script");
 });
 
 test("the guide's page shows a reading live", { skip }, async (context) => {
