@@ -39,6 +39,7 @@ test("the Debian package is complete", async (t) => {
     assert.ok(!paths.includes("etc"), "a conffile can stop unattended-upgrades");
     for (const path of [
       "usr/lib/systemd/system/watercooler.service",
+      "usr/lib/sysctl.d/60-watercooler.conf",
       "usr/lib/sysusers.d/watercooler.conf",
       "usr/lib/systemd/system/bluetooth.service.d/10-watercooler.conf",
       `${PROGRAM}/dist/dashboard/index.html`,

@@ -166,6 +166,14 @@ export const PROBLEM_TYPES = {
   "history-flooded": { ...PI_CHORE, example: { device: "Climate" } },
   "settings-lost": { ...PI_CHORE, example: { count: 3 } },
 
+  // It has already lasted for four minutes when it is listed.
+  "sync-stalled": {
+    ...OUTAGE,
+    subject: "office",
+    audience: "users",
+    announceAfterMs: 30 * SECOND_MS,
+    example: { pi: "hall-pi", other_pi: "lab-pi" },
+  },
   "clocks-differ": { ...OFFICE_CHORE, example: { pi: "hall-pi", other_pi: "lab-pi" } },
   "identity-shared": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
   "pi-flooding": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },

@@ -2,17 +2,37 @@
 //
 // Each Pi publishes a short hash of its LWW maps with its connections. Readings are left out: some
 // are always on their way, so the hashes of the whole state are seldom equal in a large office.
+//
+// A connection doesn't prove that data gets through. For example, a VPN with a wrong MTU passes
+// handshakes and drops everything larger. So each Pi also checks the result from end to end. It
+// makes progress with another Pi when a new entry from that Pi arrives, unless that Pi is stuck on
+// a different hash. Pis that are in contact but make no progress report a fault. If data only flows
+// in one direction, the Pi that receives nothing notices, and its fault reaches the other Pi.
 
 import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
+import { type Fault, fault } from "#base/problems/fault";
+import type { Service } from "#base/service";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
-import type { Replica } from "#mesh/protocol/replica/replica";
+import { compareDots, type Dot, NO_DOT } from "#mesh/protocol/replica/entry";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
-import type { NodeView } from "./nodes.ts";
+import { contactWith } from "./contact.ts";
+import { type NodeView, nodeName } from "./nodes.ts";
 import type { MeshDocument } from "./schemas.ts";
-import { connectionsTable, SETTINGS_HASH_BYTES } from "./tables.ts";
+import { ALIVE_MS, connectionsTable, nodeTable, SETTINGS_HASH_BYTES } from "./tables.ts";
+
+/** A stalled connection lasts for at least 6 s before it is dropped, so a check always sees it. */
+const CHECK_MS = 4 * SECOND_MS;
+/**
+ * A Pi that is out of contact for longer is simply offline. Shorter gaps don't end a stall, because
+ * a connection that keeps failing is only retried about once a minute.
+ */
+const AWAY_MS_MAX = 90 * SECOND_MS;
+/** This allows for a quiet Pi that drops out just before its sign of life, and then catches up. */
+const STALLED_MS = ALIVE_MS + AWAY_MS_MAX + 30 * SECOND_MS;
 
 /** The hash of the current values of all LWW maps. */
 export interface SettingsHash {
@@ -38,30 +58,117 @@ export function settingsHashOf({ mesh, replica, hash }: FeatureContext): Setting
   };
 }
 
-/** Compares `own`, the hash of `self`, with those that the Pis in contact have published. */
-export function agreementOf(
-  replica: Replica,
-  self: NodeId,
-  own: Uint8Array,
-  nodes: readonly NodeView[],
-): MeshDocument["agreement"] {
-  const ownVersion = nodes.find(({ id }) => id === self)?.version;
-  const verdictOf = ({ id, state, version }: NodeView) => {
-    if (state !== "online") return "offline";
-    const theirs = connectionsTable.get(replica, id, ONLY)?.settings;
-    if (theirs === undefined) return "unknown";
-    if (equalBytes(theirs, own)) return "same";
-    // Another version may read the same entries in another way.
-    return version === ownVersion ? "different" : "unknown";
-  };
-  const verdicts = nodes.filter(({ id }) => id !== self).map(verdictOf);
-  const count = (wanted: string) => verdicts.filter((verdict) => verdict === wanted).length;
+type Verdict = "same" | "different" | "unknown";
 
-  const stateOf = () => {
-    if (count("different") > 0) return "differing";
-    if (count("unknown") > 0) return "unknown";
-    if (count("same") === 0) return "alone";
-    return count("offline") > 0 ? "online-agree" : "all-agree";
-  };
-  return { state: stateOf(), agreeing: 1 + count("same") };
+/** What this Pi knew of another Pi when the two last made progress. */
+interface Progress {
+  readonly newest: Dot;
+  readonly hash: Uint8Array;
+  /** The time since then. */
+  stalledMs: Millis;
+  /** The time since the other Pi was last in contact. */
+  awayMs: Millis;
+}
+
+/** Compares this Pi with the others, and reports those with which it makes no progress. */
+export class Agreement implements Service {
+  private readonly progress = new Map<NodeId, Progress>();
+  private checkedMs: Millis = 0;
+
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly settings: SettingsHash,
+  ) {}
+
+  start(): void {
+    this.context.mesh.every(CHECK_MS, () => this.check());
+  }
+
+  /** Summarises whether these Pis agree with this Pi right now. */
+  summarise(nodes: readonly NodeView[]): MeshDocument["agreement"] {
+    const verdictOf = ({ id, state }: NodeView) => {
+      if (state !== "online") return "offline";
+      return this.isStalled(id) ? "different" : this.compareWith(id);
+    };
+    const verdicts = nodes.filter(({ id }) => id !== this.context.self).map(verdictOf);
+    const count = (wanted: string) => verdicts.filter((verdict) => verdict === wanted).length;
+
+    const stateOf = () => {
+      if (count("different") > 0) return "differing";
+      if (count("unknown") > 0) return "unknown";
+      if (count("same") === 0) return "alone";
+      return count("offline") > 0 ? "online-agree" : "all-agree";
+    };
+    return { state: stateOf(), agreeing: 1 + count("same") };
+  }
+
+  /** Names a single pair of Pis, because one bad link between two sites stalls many pairs. */
+  faults(): readonly Fault[] {
+    const { replica, self, mesh } = this.context;
+    const stalled = [...this.progress.keys()].find((id) => this.isStalled(id));
+    // A clone has left the mesh, and reports that instead.
+    if (stalled === undefined || mesh.isClone) return [];
+
+    const [pi = "", other_pi = ""] = [self, stalled].map((id) => nodeName(replica, id)).sort();
+    return [fault("sync-stalled", { pi, other_pi })];
+  }
+
+  private isStalled(id: NodeId): boolean {
+    return (this.progress.get(id)?.stalledMs ?? 0) >= STALLED_MS;
+  }
+
+  private check(): void {
+    const { replica, clock } = this.context;
+    const nowMs = clock.monotonicMs();
+    // Nothing can arrive while this process is frozen, so that time doesn't count.
+    const elapsedMs = Math.min(nowMs - this.checkedMs, 3 * CHECK_MS);
+    this.checkedMs = nowMs;
+
+    const inContact = this.pisInContact(nowMs);
+    for (const [id, progress] of this.progress) {
+      progress.stalledMs += elapsedMs;
+      progress.awayMs = inContact.has(id) ? 0 : progress.awayMs + elapsedMs;
+      if (progress.awayMs > AWAY_MS_MAX || replica.isRetired(id)) this.progress.delete(id);
+    }
+
+    for (const id of inContact) this.noteProgress(id);
+  }
+
+  /** Returns the other Pis that are online, and the peers from which no entry has arrived yet. */
+  private pisInContact(nowMs: Millis): ReadonlySet<NodeId> {
+    const { replica, self, mesh } = this.context;
+    const online = [...replica.origins()]
+      .filter((node) => contactWith(replica, self, nowMs, node).state === "online")
+      .map(({ origin }) => origin);
+    return new Set([...online, ...mesh.peers].filter((id) => id !== self));
+  }
+
+  private noteProgress(id: NodeId): void {
+    const newest = this.context.replica.state(id)?.newest() ?? NO_DOT;
+    const hash = this.hashOf(id) ?? new Uint8Array();
+
+    const last = this.progress.get(id);
+    if (last !== undefined) {
+      const isSilent = compareDots(newest, last.newest) === 0;
+      const isStuck = equalBytes(hash, last.hash) && this.compareWith(id) === "different";
+      if (isSilent || isStuck) return;
+    }
+
+    this.progress.set(id, { newest, hash, stalledMs: 0, awayMs: 0 });
+  }
+
+  private compareWith(id: NodeId): Verdict {
+    const { replica, self } = this.context;
+    const theirs = this.hashOf(id);
+    if (theirs === undefined) return "unknown";
+    if (equalBytes(theirs, this.settings.now())) return "same";
+
+    // Another version may read the same entries in another way.
+    const versionOf = (pi: NodeId) => nodeTable.get(replica, pi, ONLY)?.version;
+    return versionOf(id) === versionOf(self) ? "different" : "unknown";
+  }
+
+  private hashOf(id: NodeId): Uint8Array | undefined {
+    return connectionsTable.get(this.context.replica, id, ONLY)?.settings;
+  }
 }

@@ -5,7 +5,7 @@ import type { Metric, Service } from "#base/service";
 import { counter, gauge, samplesBy } from "#base/service";
 import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
-import { agreementOf, type SettingsHash } from "./agreement.ts";
+import type { Agreement } from "./agreement.ts";
 import type { Arrivals } from "./nodes.ts";
 import { nodeName, nodeViews } from "./nodes.ts";
 import { clockFaults } from "./office-clock.ts";
@@ -34,7 +34,7 @@ export class MeshStatus implements Service {
   constructor(
     private readonly context: FeatureContext,
     private readonly arrivals: () => Arrivals,
-    private readonly settings: SettingsHash,
+    private readonly agreement: Agreement,
   ) {}
 
   /** This node's place in the overlay. */
@@ -50,7 +50,7 @@ export class MeshStatus implements Service {
       passive: [...views.passive.keys()],
       nodes: names.size,
       digest: toHex(replica.digest()),
-      agreement: agreementOf(replica, self, this.settings.now(), nodes),
+      agreement: this.agreement.summarise(nodes),
       entries: replica.size(),
       broadcast: { eager: [...overlay.tree.eager], lazy: [...overlay.tree.lazy] },
       connections: transport.stats().map(({ peer, remote, bytesIn, bytesOut }) => {

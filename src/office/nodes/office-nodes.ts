@@ -1,6 +1,6 @@
 import type { FeatureContext } from "#feature/feature";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
-import { settingsHashOf } from "./agreement.ts";
+import { Agreement, settingsHashOf } from "./agreement.ts";
 import { arrivalsOf } from "./arrivals.ts";
 import { cutOff } from "./contact.ts";
 import { FaultPublisher } from "./fault-publisher.ts";
@@ -30,7 +30,8 @@ export class Nodes {
     });
     this.time = new OfficeTime(context);
     const settings = settingsHashOf(context);
-    this.status = run(new MeshStatus(context, () => this.arrivals(), settings));
+    const agreement = run(new Agreement(context, settings));
+    this.status = run(new MeshStatus(context, () => this.arrivals(), agreement));
     const { node: configured, roomSource, isAdHoc } = context.config;
     this.naming = run(
       new Naming(context, { configured, roomSource, isAdHoc, arrivals: () => this.arrivals() }),

@@ -8,7 +8,7 @@ import { ONLY } from "#mesh/tables/keys";
 import type { SettingsHash } from "./agreement.ts";
 import { assumeContact, unreachedNodes } from "./contact.ts";
 import type { NodeNaming } from "./naming.ts";
-import { aliveTable, connectionsTable, nodeTable } from "./tables.ts";
+import { ALIVE_MS, aliveTable, connectionsTable, nodeTable } from "./tables.ts";
 
 /** How often to check whether this node's own records are still true. */
 const CHECK_MS = 2 * SECOND_MS;
@@ -16,8 +16,6 @@ const CHECK_MS = 2 * SECOND_MS;
 const GATHER_MS = 250;
 /** All Pis publish a new hash after a change. This pause for each Pi limits that to 20 a second. */
 const HASH_PAUSE_MS = 50;
-/** A node writes at least this often, so that others can compare their clocks with its own. */
-const ALIVE_MS = 2 * MINUTE_MS;
 /** After a start, the Pis that were heard just before count as in contact for this long. */
 const START_MS = 3 * SECOND_MS;
 /** "Just before" is this long, because after a crash the card lacks the last signs of life. */

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { isName } from "#base/readings/reading";
+import { MINUTE_MS } from "#base/time/time";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { nodeKey, singleKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
@@ -61,6 +62,9 @@ export const connectionsTable = singleWriterTable({
   afterRestart: () => undefined,
   lists,
 });
+
+/** A Pi writes at least this often, so that others can check its clock and notice a stall. */
+export const ALIVE_MS = 2 * MINUTE_MS;
 
 /** Written if a Pi wrote nothing else for a while. The entry's stamp shows its wall clock. */
 export const aliveTable = singleWriterTable({
