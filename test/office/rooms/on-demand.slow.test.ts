@@ -84,9 +84,11 @@ test("the announcer needs no other rooms than those with a thermostat", () => {
     ([, { subject, announceAfterMs }]) => subject === "room" && announceAfterMs !== "never",
   );
 
+  // Thermometers that disagree are listed for every room, but only announced where they control
+  // heating or cooling.
   assert.deepEqual(
     announced.map(([type]) => type),
-    ["thermostat-paused"],
+    ["thermostat-paused", "thermometers-disagree"],
   );
 });
 
