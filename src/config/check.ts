@@ -15,6 +15,9 @@ const PROBLEM_LENGTH_MAX = 400;
 /** Keys with a secret, or with a URL that can contain one. */
 const SECRET_KEY = /(?:^|_)(?:token|secret|password|url)$/;
 
+export const EMPTY_KEY =
+  "this key has no value, so it is ignored. Note that anything after # is a comment";
+
 /** A mistake, and the path of keys to it. */
 export interface ConfigMistake extends MistakeReason {
   readonly keys: readonly unknown[];
@@ -26,6 +29,7 @@ export interface ConfigMistake extends MistakeReason {
 export interface YamlFile {
   /** A key without a value is null. */
   readonly value: unknown;
+  isExplicitNull(keys: readonly unknown[]): boolean;
   /** Lines about text that may not mean what its writer thinks. */
   readonly warnings: readonly string[];
   /** One line for each problem, `path:line: key: message`, in the order of the file. */
@@ -40,7 +44,7 @@ export async function parseFile(
   const located = ({ line, message }: LineProblem) => `${path}:${line}: ${message}`;
   const parsed = (await import("./yaml-text.ts")).parseText(text);
   if (!parsed.ok) return err(shown(parsed.error.map(located)));
-  const { value, lineOf, warnings } = parsed.value;
+  const { value, lineOf, isExplicitNull, warnings } = parsed.value;
   const explain = (problems: readonly ConfigMistake[]) => {
     const all = problems.map(({ keys, message }) => ({
       line: lineOf(keys),
@@ -48,7 +52,7 @@ export async function parseFile(
     }));
     return shown(all.sort((left, right) => left.line - right.line).map(located));
   };
-  return ok({ value, warnings: shown(warnings.map(located)), explain });
+  return ok({ value, isExplicitNull, warnings: shown(warnings.map(located)), explain });
 }
 
 /** Checks the text of a Pi's own file. The error has one line for each problem. Never throws. */
@@ -99,7 +103,7 @@ export function removeEmptyKeys(schema: v.GenericSchema, value: unknown): readon
     .filter(({ expected }) => !/Object|Array/.test(expected ?? ""))
     .map(({ path }) => ({
       keys: (path ?? []).map(({ key }) => key),
-      message: "this key has no value, so it is ignored. Note that anything after # is a comment",
+      message: EMPTY_KEY,
     }));
 }
 

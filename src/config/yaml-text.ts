@@ -15,6 +15,8 @@ export interface ParsedText {
   readonly value: unknown;
   /** The line of a key, from 1. For a missing key, that of the mapping around it. */
   lineOf(keys: readonly unknown[]): number;
+  /** Whether a key is set to `null` in so many words, instead of being left without a value. */
+  isExplicitNull(keys: readonly unknown[]): boolean;
   /** Text that may not mean what its writer thinks. */
   readonly warnings: readonly LineProblem[];
 }
@@ -43,7 +45,15 @@ export function parseText(text: string): Result<ParsedText, readonly LineProblem
     ];
     if (wrong.length > 0) return err(wrong.sort((left, right) => left.line - right.line));
     const value = expanded(document.toJS({ maxAliasCount: ALIAS_COUNT_MAX }) ?? {});
-    return ok({ value, lineOf: (keys) => lineAt(offsetOf(document, keys)), warnings: traps });
+    return ok({
+      value,
+      lineOf: (keys) => lineAt(offsetOf(document, keys)),
+      isExplicitNull(keys) {
+        const node = document.getIn(keys, true);
+        return isScalar(node) && node.value === null && node.source !== "";
+      },
+      warnings: traps,
+    });
   } catch (error) {
     return err([{ line: 1, message: notYaml(messageOf(error)) }]);
   }

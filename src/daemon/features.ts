@@ -7,6 +7,7 @@ import { accessFeature } from "#office/access/feature";
 import { alertsFeature } from "#office/alerts/feature";
 import { askFeature } from "#office/ask/feature";
 import { calendarsFeature } from "#office/calendars/feature";
+import { conflictsFeature } from "#office/conflicts/feature";
 import { controlFeature } from "#office/control/feature";
 import { devicesFeature } from "#office/devices/feature";
 import { historyFeature } from "#office/history/feature";
@@ -50,6 +51,7 @@ export const FEATURES: readonly Feature<unknown, BackupContext>[] = [
   statusFeature,
   controlFeature,
   updatesFeature,
+  conflictsFeature,
   overviewFeature,
   alertsFeature,
   reportFeature,

@@ -1,7 +1,6 @@
+import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 // Describes who made a change. The author is stored with each value, so that the dashboard and the
 // audit log can show it.
-
-import type { Attribution } from "#mesh/tables/lww-map-write";
 
 /**
  * The author of a change, as it is stored with the value.

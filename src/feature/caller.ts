@@ -90,8 +90,11 @@ export interface Caller extends RequestSender, Rights {
    * @throws `Refused` if a change is invalid or not allowed.
    */
   change(changes: readonly Change[]): Promise<void>;
-  /** Runs the same checks as `change`, but stores nothing. Throws `Refused` if a check fails. */
-  check(changes: readonly Change[]): Promise<void>;
+  /**
+   * Runs the same checks as `change`, but stores nothing. Resolves to all changes that would be
+   * stored, including the implied ones. Throws `Refused` if a check fails.
+   */
+  check(changes: readonly Change[]): Promise<readonly Change[]>;
 }
 
 /** Whether a caller is allowed to call an operation that requires `need`. */

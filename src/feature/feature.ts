@@ -90,6 +90,12 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
    */
   impliedChanges?(changes: readonly Change[], feature: T): readonly Change[];
   /**
+   * Returns the fields of a thing that exists without a row, such as a sensor that a Pi has added
+   * automatically, or undefined for any other entry key. The first edits of such a thing on two Pis
+   * are then merged, instead of competing as two creations.
+   */
+  defaultsOf?(entryKey: string, feature: T): unknown;
+  /**
    * Returns the feature's current problems, for the single list of problems that all views show.
    * Every Pi calls this every few seconds, so it must not compute room views.
    */

@@ -60,6 +60,12 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "DELETE /v1/tokens/{id}": "adminWrite",
   "GET /v1/audit-log": "adminRead",
 
+  // Conflicts
+  "GET /v1/conflicts": "adminRead",
+  "GET /v1/conflicts/{id}": "adminRead",
+  "POST /v1/conflicts/{id}/restore": "adminWrite",
+  "DELETE /v1/conflicts/{id}": "adminWrite",
+
   // Pis
   "GET /v1/health": "open",
   "GET /v1/node": "read",

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import type { Values } from "#base/settings/values";
+import type { ConflictDocument } from "#office/conflicts/schemas";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { OLIVIA } from "../support/administrator.ts";
@@ -221,20 +222,21 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await other.setOffice({ presence });
   node.start();
   const met = async () => {
-    const lost = (await other.get<SettingsDocument>("/v1/settings"))?.lost ?? [];
+    const lost = await other.send<ConflictDocument[]>("GET", "/v1/conflicts");
     return lost.length > 0;
   };
   await until("both know both changes", met, START_MS_MAX);
   await page.goto(`${other.api}/#/settings/rules`);
   await signIn(page, OLIVIA.name, OLIVIA.password);
-  await page.getByText(/same setting .* \(.+\) chose .+, which is now in effect/).waitFor();
+  await page.goto(`${other.api}/#/problems`);
+  const conflict = page.getByRole("article", { name: /Away after/ });
+  await conflict.waitFor();
   await screenshot(page, "settings-conflict");
   const shown = async () => (await other.get<SettingsDocument>("/v1/settings"))?.values;
   const before = await shown();
-  await page.getByRole("button", { name: "Use this value instead" }).click();
-  await page.getByText("Saved. Your changes now apply on all Pis that are online.").waitFor();
+  await conflict.getByRole("button", { name: "Apply this change instead" }).click();
+  await conflict.waitFor({ state: "detached" });
   assert.notDeepEqual(await shown(), before);
-  assert.equal(await page.getByRole("button", { name: "Use this value instead" }).count(), 0);
 
   // The restarted Pi has another port, for which the browser has no session.
   await page.goto(`${node.api}/?language=en&degrees=F#/settings/rules`);

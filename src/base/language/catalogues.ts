@@ -19,6 +19,7 @@ export interface Catalogues {
 
   // Only the page uses these.
   access: typeof import("../../locales/en/access.json");
+  conflicts: typeof import("../../locales/en/conflicts.json");
   "add-device": typeof import("../../locales/en/add-device.json");
   chart: typeof import("../../locales/en/chart.json");
   common: typeof import("../../locales/en/common.json");

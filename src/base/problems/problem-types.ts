@@ -209,6 +209,7 @@ export const PROBLEM_TYPES = {
     key: "reporter",
     example: { reporter: "Router" },
   },
+  "changes-lost": OFFICE_CHORE,
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 
   "settings-refused": { ...choreIn("hours"), example: { keys: "week.monday" } },

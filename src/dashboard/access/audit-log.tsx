@@ -1,11 +1,11 @@
-import { optionalText } from "#base/language/optional-text";
 import { isMapping } from "#base/settings/values";
 import type { AuditEventDocument } from "#office/access/schemas";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { useDocument } from "../forms/forms.tsx";
-import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
+import { settingsTexts } from "../forms/settings-texts.ts";
+import { valueText } from "../forms/value-text.ts";
 import { EmptyState, Loading } from "../parts/layout.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
 import type { Column } from "../table/columns.ts";
@@ -86,18 +86,4 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
   return changes
     .map((change, at) => ({ ...change, sentence: sentences[at] }))
     .filter(({ sentence }) => sentence);
-}
-
-function valueText(key: string, value: unknown, texts: SettingsTexts): string {
-  if (typeof value === "boolean") return value ? texts.t("yes") : texts.t("no");
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    return texts.value({}, key, value).replace(/^([\d.]+)([a-z]+)$/, "$1\u00a0$2");
-  }
-
-  const parts = Object.entries(value).map(([name, inner]) => {
-    const text = name === "room" ? roomName(`${inner}`) : valueText(`${key}.${name}`, inner, texts);
-    const title = optionalText(texts.t, "words", name) ?? texts.field(`${key}.${name}`, "").title;
-    return `${title}: ${text}`;
-  });
-  return parts.join(" · ");
 }

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from "preact";
+import { lazy } from "../parts/lazy.tsx";
 import "./problems.css";
 import { useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
@@ -28,6 +29,8 @@ import { alone, type Cause, causesOf, grouped, type ProblemGroup, problemsIn } f
 import { LearnMore } from "./learn-more.tsx";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
 import { SEVERITY_LOOKS } from "./severity-looks.ts";
+
+const ConflictList = lazy(async () => (await import("./conflicts.tsx")).ConflictList);
 
 /** All problems of this reader, the worst first. */
 export function ProblemsView() {
@@ -115,6 +118,7 @@ export function ProblemsView() {
         empty={<EmptyState icon="fine" title={t("noProblems")} />}
       />
       {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
+      {isAdministrator && <ConflictList />}
     </div>
   );
 }
@@ -314,6 +318,7 @@ function hrefOf(problem: Problem): string {
   const { kind, id, name } = problem.subject;
   const { settingsPage } = rulesOf(problem.type);
   if (settingsPage !== undefined) return settingsHref(settingsPage);
+  if (problem.type === "changes-lost") return PROBLEMS_HREF;
   if (kind === "pi") return piHref(id);
   if (kind === "device") return deviceHref(id);
   if (kind === "host") return networkHref("all", name);

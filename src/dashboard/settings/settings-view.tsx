@@ -17,7 +17,7 @@ import { pisText, sentenceOf } from "../problems/problems-view.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { Conflicts } from "./settings-conflicts.tsx";
+import { RefusedSettings } from "./refused-settings.tsx";
 import { Section } from "./settings-section.tsx";
 import { type EditedSettings, INTEGRATIONS, useSettings } from "./use-settings.ts";
 
@@ -50,7 +50,10 @@ export function SettingsView({ office, page, part }: Props) {
         <PageLinks page={page} settings={settings} />
         <div class="settings-page">
           {loaded && (
-            <Conflicts {...loaded} save={(patch) => void settings.save(patch, texts.t("saved"))} />
+            <RefusedSettings
+              stored={loaded.stored}
+              save={(patch) => void settings.save(patch, texts.t("saved"))}
+            />
           )}
           {page === "access" ? (
             <AccessPage office={office} part={part}>

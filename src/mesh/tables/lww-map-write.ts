@@ -1,11 +1,16 @@
-// Defines how a single write to an LWW map is stored in an entry, and which of several writes wins.
+// Defines how a single write to an LWW map is stored in an entry.
 // `lww-map.ts` builds the public API on top of this file.
 
+import * as v from "valibot";
+import { utf8 } from "#base/bytes/bytes";
 import { bytes, nested, optional, record, text, uint } from "#base/bytes/tlv";
-import { type NodeId, nodeIdOfKey } from "#base/id";
+import { keyOfNodeId, type NodeId, nodeIdOfKey, parseNodeId } from "#base/id";
+import { isSameJson } from "#base/settings/values";
+import { parseJson } from "#base/text/json";
 import { compareStamps } from "#base/time/hlc";
 import { WALL_MS_MAX } from "#base/time/time";
 import { compareTexts } from "../protocol/crdt/lattice.ts";
+import { type Attribution, type Edit, editRow } from "../protocol/crdt/remove-wins-map.ts";
 import {
   compareVersioned,
   isSameWrite,
@@ -13,20 +18,37 @@ import {
   seenWrites,
   unreplaced,
 } from "../protocol/crdt/versioned-register.ts";
-import type { Entry } from "../protocol/replica/entry.ts";
+import { type Entry, VALUE_BYTES_MAX } from "../protocol/replica/entry.ts";
 
 /**
  * The maximum size of a value as JSON. The rest of an entry's 8 KiB is reserved for the list of
- * writes that it replaces.
+ * writes that it replaces, and for its edits.
  */
 export const JSON_BYTES_MAX = 4_096;
 
-/** Records who made a write. The mesh stores this for display, and never interprets it. */
-export interface Attribution {
-  readonly kind: string;
-  readonly name: string;
-  readonly id?: string | undefined;
-}
+/** The maximum nesting depth of a value, so that recursive code can't overflow the stack. */
+export const JSON_DEPTH_MAX = 16;
+
+/** The space that a write leaves free in its entry, so that a copy can add `copyOf`. */
+const COPY_BYTES = 64;
+
+/** Stands for the edits of a write that sets a whole row, which are the most common by far. */
+const WHOLE_ROW = "row";
+
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const shortText = v.pipe(v.string(), v.maxLength(64));
+const editsSchema = v.array(
+  v.object({
+    origin: v.custom<NodeId>((id) => typeof id === "string" && parseNodeId(id) !== undefined),
+    version: count,
+    stamp: v.object({ wallMs: v.pipe(count, v.maxValue(WALL_MS_MAX)), counter: count }),
+    author: v.optional(v.object({ kind: shortText, name: shortText, id: v.optional(shortText) })),
+    path: v.pipe(v.array(v.string()), v.maxLength(JSON_DEPTH_MAX)),
+    lost: v.optional(
+      v.object({ value: v.optional(v.custom((value) => isBounded(value, JSON_DEPTH_MAX))) }),
+    ),
+  }),
+);
 
 export const attributionRecord = record({
   kind: text(1, 16),
@@ -47,6 +69,8 @@ export const writeRecord = record({
   author: optional(nested(7, attributionRecord)),
   /** The removed node that made the original write. This is only set in a copy. */
   copyOf: optional(bytes(8, 32, 32)),
+  /** The row's edits as JSON, or `WHOLE_ROW`. The writes of version 0.5.0 lack this field. */
+  edits: optional(text(9, VALUE_BYTES_MAX)),
 });
 
 /** A decoded write. Its `value` is the JSON text, and its `origin` is the node that made it. */
@@ -54,6 +78,8 @@ export interface StoredWrite extends Replacing<string | undefined> {
   /** The node whose entry holds the write. It differs from `origin` in a copy. */
   readonly by: NodeId;
   readonly author: Attribution | undefined;
+  /** Undefined in a write of version 0.5.0, which always set the whole row. */
+  readonly edits: readonly Edit[] | undefined;
 }
 
 /** Reads the write in an entry. Returns undefined if the entry is deleted or malformed. */
@@ -63,8 +89,8 @@ export function decodeWrite(
   const decoded = entry.value && writeRecord.decode(entry.value);
   if (!decoded?.ok) return undefined;
 
-  const { version, wallMs, counter, seen, below, json, author, copyOf } = decoded.value;
-  return {
+  const { version, wallMs, counter, seen, below, json, author, copyOf, edits } = decoded.value;
+  const write = {
     origin: copyOf === undefined ? entry.origin : nodeIdOfKey(copyOf),
     isCopy: copyOf !== undefined,
     version,
@@ -75,28 +101,48 @@ export function decodeWrite(
     by: entry.origin,
     author,
   };
+  if (edits === undefined) return { ...write, edits };
+  if (edits === WHOLE_ROW) return { ...write, edits: editRow(write) };
+
+  const parsed = v.safeParse(editsSchema, parseJson(edits));
+  return parsed.success ? { ...write, edits: parsed.output } : undefined;
+}
+
+/**
+ * Encodes a write for an entry of the node `write.by`. If its edits don't fit into the entry, it
+ * becomes a write of the whole row. A concurrent edit is then shown as lost, and not merged.
+ */
+export function encodeWrite(write: StoredWrite): Uint8Array {
+  const { stamp, version, seen, below, value: json, author, origin, by, edits } = write;
+  const copyOf = origin === by ? undefined : keyOfNodeId(origin);
+  const fields = { ...stamp, version, seen, below, json, author };
+  if (edits === undefined) return writeRecord.encode({ ...fields, copyOf });
+
+  const listed = JSON.stringify(edits);
+  const size = writeRecord.encode(fields).length + utf8(listed).length + COPY_BYTES;
+  const isWholeRow = size > VALUE_BYTES_MAX || isSameJson(edits, editRow(write));
+  return writeRecord.encode({ ...fields, copyOf, edits: isWholeRow ? WHOLE_ROW : listed });
+}
+
+/** Whether a JSON value has at most `depth` levels, and only finite numbers. */
+export function isBounded(value: unknown, depth: number): boolean {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value !== "object" || value === null) return true;
+  return depth > 0 && Object.values(value).every((inner) => isBounded(inner, depth - 1));
 }
 
 const breakTie = compareVersioned<string | undefined>((left = "", right = "") =>
   compareTexts(left, right),
 );
 
-/**
- * Returns the writes that no other write has replaced, without duplicates and with the winner
- * first.
- *
- * Among concurrent writes, the one with the latest hybrid logical clock timestamp wins. A tombstone
- * loses to every concurrent value, so a value can only be deleted by someone who has seen it.
- */
-export function strongestFirst<W extends StoredWrite>(writes: readonly W[]): readonly W[] {
-  const isTombstone = ({ value }: W) => Number(value === undefined);
-  const byStrength = (left: W, right: W) =>
-    isTombstone(left) - isTombstone(right) ||
+/** Returns the writes that no other write has replaced, without duplicates and the latest first. */
+export function concurrentWrites<W extends StoredWrite>(writes: readonly W[]): readonly W[] {
+  const latestFirst = (left: W, right: W) =>
     compareStamps(right.stamp, left.stamp) ||
     breakTie(right, left) ||
     compareTexts(left.by, right.by);
 
   return unreplaced(writes)
-    .sort(byStrength)
+    .sort(latestFirst)
     .filter((write, at, all) => all.findIndex((one) => isSameWrite(one, write)) === at);
 }

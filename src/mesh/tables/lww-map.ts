@@ -2,28 +2,43 @@
 // set, such as targets, settings and API tokens.
 //
 // A node can only write its own entries, so each node stores its own latest write for a key.
-// Readers compare the writes from all nodes, and a fixed rule makes them all pick the same winner.
+// Readers merge the writes from all nodes with the rule in `protocol/crdt/remove-wins-map.ts`.
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
-import { keyOfNodeId, type NodeId } from "#base/id";
+import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { type InputMistake, mistakeOf, reason } from "#base/settings/mistake";
+import { valueAt } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import type { Millis } from "#base/time/time";
+import {
+  type Attribution,
+  type Authored,
+  type Edit,
+  editAt,
+  editFields,
+  editRow,
+  mergeWrites,
+  type RowState,
+  type RowWrite,
+  rankWrites,
+  recordLosses,
+} from "../protocol/crdt/remove-wins-map.ts";
 import { isSameWrite, replacing } from "../protocol/crdt/versioned-register.ts";
 import { type Entry, KEY_BYTES_MAX } from "../protocol/replica/entry.ts";
 import type { Replica } from "../protocol/replica/replica.ts";
 import {
-  type Attribution,
+  concurrentWrites,
   decodeWrite,
+  encodeWrite,
+  isBounded,
   JSON_BYTES_MAX,
+  JSON_DEPTH_MAX,
   type StoredWrite,
-  strongestFirst,
-  writeRecord,
 } from "./lww-map-write.ts";
 import {
   KeyedTable,
@@ -33,8 +48,11 @@ import {
   type WriteContext,
 } from "./table.ts";
 
-/** The maximum nesting depth of a value, so that recursive code can't overflow the stack. */
-const JSON_DEPTH_MAX = 16;
+/**
+ * The priorities of concurrent writes. In version 0.5.0, a deletion lost to a concurrent value. Its
+ * deletions still do, so that an update doesn't remove a device that has been in use since.
+ */
+const PRIORITY = { formerDeletion: 0, value: 1, deletion: 2 };
 
 /** A valid key with its new value. The value is undefined in a deletion. */
 export interface Written<K, V> {
@@ -61,6 +79,13 @@ export interface LwwMapDeclaration<K, V> extends TableDeclaration<K>, Pick<Table
    * and wipe them from their files, even if the Pi that wrote them is offline.
    */
   isPrivate?(key: NoInfer<K>): boolean;
+  /**
+   * Whether a key's value is a mapping whose fields people edit separately, as with the settings of
+   * a device. By default, a value is a single field, because its parts only make sense together.
+   */
+  hasFields?(key: NoInfer<K>): boolean;
+  /** Whether a value marks its row as deleted. Such a value wins in the same way as a tombstone. */
+  isDeletion?(value: NoInfer<V>): boolean;
   /** Points out which part of an oversized value is too long. The value hasn't been validated. */
   readonly whyTooLong?: (value: unknown, excessBytes: number) => InputMistake | undefined;
   /** A valid row, which the tests use to check the CRDT laws for this map. */
@@ -78,11 +103,32 @@ export interface LwwMapWrite<K, V> extends Written<K, V> {
   readonly wallMs: Millis;
 }
 
-/** The current value of a key. */
+/** The current value of a key. After a merge, its author is the one who wrote last. */
 export interface LwwMapRow<K, V> extends LwwMapWrite<K, V> {
   readonly value: V;
-  /** The concurrent writes that lost to this one, starting with the runner-up. */
+  /** The other concurrent writes, starting with the runner-up. */
   readonly concurrent: readonly LwwMapWrite<K, V>[];
+  /**
+   * True if concurrent edits are valid by themselves, but not together. Until the next write, the
+   * row has the value of the last writer, and the edits of the others count as lost.
+   */
+  readonly isMergeInvalid: boolean;
+}
+
+/** One side of a conflict. Without a value, it deleted the field or the row. */
+export interface ConflictingChange extends Authored {
+  readonly value: unknown;
+}
+
+/** A change that lost to a concurrent change. The lost value of a private key may be erased. */
+export interface Conflict<K> {
+  readonly key: K;
+  /** The names that lead to the field. The path is empty if the change set the whole row. */
+  readonly path: readonly string[];
+  readonly lost: ConflictingChange;
+  readonly kept: ConflictingChange;
+  /** Whether the change lost to the deletion of its row. */
+  readonly isRowDeleted: boolean;
 }
 
 /** A stored write whose key and value are valid. */
@@ -90,12 +136,15 @@ interface ValidWrite<K, V> extends StoredWrite {
   readonly shown: LwwMapWrite<K, V>;
 }
 
-/** The outcome of conflict resolution for one key. */
+/** The outcome of merging the concurrent writes to one key. */
 interface Decided<K, V> {
+  /** The winning write, with the merged value. */
   readonly winner: LwwMapWrite<K, V>;
   /** Undefined if the winner is a tombstone. */
   readonly row: LwwMapRow<K, V> | undefined;
-  /** The winner and the concurrent writes, as they are stored. */
+  readonly state: RowState;
+  readonly conflicts: readonly Conflict<K>[];
+  /** The concurrent writes, as they are stored. */
   readonly writes: readonly ValidWrite<K, V>[];
 }
 
@@ -104,7 +153,8 @@ interface Decided<K, V> {
  * outlive the Pi on which it was set. Add the map to a feature's `tables` to register it.
  *
  * A value can take up to 4,096 bytes as JSON, and a key up to 160 bytes including the table name.
- * Each key is a last-writer-wins register (Shapiro et al., INRIA RR-7506, 2011).
+ * Each field is a last-writer-wins register (Shapiro et al., INRIA RR-7506, 2011). A deletion wins
+ * over concurrent changes, and `conflicts` lists the changes that have lost.
  *
  * @example
  * const noteTable = lwwMap({
@@ -141,6 +191,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   readonly log: LwwMapDeclaration<K, V>["log"];
   private readonly schema: LwwMapDeclaration<K, V>["schema"];
   private readonly whyTooLong: LwwMapDeclaration<K, V>["whyTooLong"];
+  private readonly rules: Pick<LwwMapDeclaration<K, V>, "hasFields" | "isDeletion">;
   privateKeys?(key: K): boolean;
 
   constructor(declaration: LwwMapDeclaration<K, V>) {
@@ -150,6 +201,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     this.log = declaration.log;
     this.schema = declaration.schema;
     this.whyTooLong = declaration.whyTooLong;
+    this.rules = declaration;
     if (declaration.isPrivate) this.privateKeys = declaration.isPrivate;
   }
 
@@ -195,6 +247,17 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     return [...this.current(replica).values()].map(({ winner }) => winner);
   }
 
+  /** Returns all writes that no other write has replaced, including those that lost. */
+  writes(replica: Replica): readonly LwwMapWrite<K, V>[] {
+    const decided = [...this.current(replica).values()];
+    return decided.flatMap(({ writes }) => writes.map(({ shown }) => shown));
+  }
+
+  /** Returns the changes that lost to concurrent ones, until their fields are changed again. */
+  conflicts(replica: Replica): readonly Conflict<K>[] {
+    return [...this.current(replica).values()].flatMap(({ conflicts }) => conflicts);
+  }
+
   /** Describes a write to this table without performing it. Omit the value to delete the key. */
   change(key: K, value?: V): Change {
     return { key: this.entryKey(key), value };
@@ -214,14 +277,18 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    * its quota is used up or its disk can't be written.
    *
    * This method doesn't check permissions. API operations should use `caller.change`, which does.
+   *
+   * @param defaults The fields of a thing that exists without a row, such as a room that is only
+   *   named in a Pi's file. The write then only counts as an edit of the fields that differ.
    */
   set(
     context: WriteContext,
     key: K,
     value: V | undefined,
     author?: Attribution,
+    defaults?: unknown,
   ): Result<void, WriteRefusal> {
-    const { mesh, replica, clock } = context;
+    const { mesh, replica, clock, self } = context;
     const entryKey = this.entryKey(key);
     const json = value === undefined ? undefined : JSON.stringify(value);
     const valid = this.parse(entryKey, json);
@@ -230,12 +297,13 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     // An earlier incarnation of this node may have written the key too, in an entry that we have
     // only just received from other nodes.
     mesh.mergeFormerIncarnation();
-    const encoded = writeRecord.encode({
-      ...replica.tick(clock.wallMs()),
-      ...replacing(this.entriesOf(replica, entryKey).flatMap((entry) => decodeWrite(entry) ?? [])),
-      json,
-      author,
-    });
+    const known = this.entriesOf(replica, entryKey).flatMap((entry) => decodeWrite(entry) ?? []);
+    const stamp = replica.tick(clock.wallMs());
+    const write = { ...replacing(known), origin: self, by: self, stamp, author, value: json };
+
+    const before = this.current(replica).get(entryKey);
+    const edits = this.listEdits(before, valid.value, write, defaults);
+    const encoded = this.encode(entryKey, write, edits);
     return this.write(context, key, encoded, "durable");
   }
 
@@ -256,10 +324,24 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const write = this.isPrivate(entry.key) ? decodeWrite(entry) : undefined;
     if (write === undefined) return false;
 
-    return strongestFirst(this.validWrites(replica, entry.key)).some((later) => {
-      const [stays, other] = strongestFirst([later, write]);
+    return concurrentWrites(this.validWrites(replica, entry.key)).some((later) => {
+      const [stays, other] = concurrentWrites([later, write]);
       return stays === later && other === undefined && !isSameWrite(later, write);
     });
+  }
+
+  /**
+   * Deletes a private row again if a concurrent value has lost to its deletion, because a value is
+   * only erased once a write has replaced it. Only the Pis that hold one of the two writes do this.
+   */
+  eraseLostValues(context: WriteContext): void {
+    for (const [entryKey, { winner, row, writes }] of [...this.current(context.replica)]) {
+      if (row !== undefined || !this.isPrivate(entryKey)) continue;
+
+      const hasValue = writes.some(({ value }) => value !== undefined);
+      const isInvolved = writes.some(({ by }) => by === context.self);
+      if (hasValue && isInvolved) this.set(context, winner.key, undefined, winner.author);
+    }
   }
 
   isPrivate(entryKey: string): boolean {
@@ -282,22 +364,31 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
       if (removed === undefined) return [];
 
       const others = this.validWrites(replica, entry.key).filter(({ by }) => by !== removed.by);
-      const candidates = strongestFirst([...others, removed]);
+      const candidates = concurrentWrites([...others, removed]);
       if (others.some((one) => isSameWrite(one, removed)) || !candidates.includes(removed))
         return [];
 
-      // This Pi has only one entry per key. If its own write is still a candidate too, we keep
-      // whichever of the two would win.
-      const both = [removed, ...others.filter(({ by }) => by === self)];
-      const [stays = removed] = candidates.filter((one) => both.includes(one));
-      const { seen, below } = replacing(both);
-      return [{ key: entry.key, value: encodeCopy({ ...stays, seen, below }, self) }];
+      const own = others.filter(({ by }) => by === self);
+      const replaced = replacing([removed, ...own]);
+      const merging = concurrentWrites([removed, ...own]);
+      const merged = own.some((write) => candidates.includes(write)) && this.merge(merging);
+      if (!merged) {
+        const copy = { ...removed, seen: replaced.seen, below: replaced.below, by: self };
+        return [{ key: entry.key, value: encodeWrite(copy) }];
+      }
+
+      // This Pi has only one entry per key, and its own write still counts, so we store the merge.
+      const { winner, state } = merged;
+      const stamp = { wallMs: winner.wallMs, counter: 0 };
+      const value = JSON.stringify(state.value);
+      const write = { ...replaced, origin: self, by: self, stamp, author: winner.author, value };
+      return [{ key: entry.key, value: this.encode(entry.key, write, state.edits) }];
     });
 
   /** Copies the write in an entry, for `self` to store. Returns undefined if it is invalid. */
   copyOf(entry: Entry, self: NodeId): ToWrite | undefined {
     const write = this.read(entry);
-    return write && { key: entry.key, value: encodeCopy(write, self) };
+    return write && { key: entry.key, value: encodeWrite({ ...write, by: self }) };
   }
 
   /** Returns the key and value in an entry, whether or not they win, or undefined if invalid. */
@@ -340,6 +431,85 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     }
   }
 
+  /** Returns the edits for a new write, which follows the merged state `before`. */
+  private listEdits(
+    before: Decided<K, V> | undefined,
+    { key, value }: Written<K, V>,
+    write: Authored,
+    defaults: unknown,
+  ): readonly Edit[] {
+    // Deleting a deleted row changes nothing, so the changes that lost are still shown.
+    if (value === undefined && before && before.row === undefined) return before.state.edits;
+    if (this.deletes(value) || !this.rules.hasFields?.(key)) return editRow(write);
+    if (before && !this.deletes(before.winner.value)) return editFields(before.state, value, write);
+    if (defaults === undefined) return editRow(write);
+
+    return editFields({ value: defaults, edits: before?.state.edits ?? [] }, value, write);
+  }
+
+  /** Encodes a write. A private value that has lost is left out, so that it gets erased. */
+  private encode(entryKey: string, write: Omit<StoredWrite, "edits">, edits: readonly Edit[]) {
+    if (!this.isPrivate(entryKey)) return encodeWrite({ ...write, edits });
+
+    const erased = edits.map((edit) => (edit.lost ? { ...edit, lost: {} } : edit));
+    return encodeWrite({ ...write, edits: erased });
+  }
+
+  private deletes(value: V | undefined): boolean {
+    return value === undefined || this.rules.isDeletion?.(value) === true;
+  }
+
+  private priorityOf({ edits, shown: { value } }: ValidWrite<K, V>): number {
+    if (edits === undefined) return value === undefined ? PRIORITY.formerDeletion : PRIORITY.value;
+    return this.deletes(value) ? PRIORITY.deletion : PRIORITY.value;
+  }
+
+  /** Merges the result of `concurrentWrites`. Returns undefined if there are no writes. */
+  private merge(writes: readonly ValidWrite<K, V>[]): Decided<K, V> | undefined {
+    const ranked = rankWrites(
+      writes.map((write) => ({
+        ...write,
+        value: write.shown.value,
+        edits: write.edits ?? editRow(write),
+        priority: this.priorityOf(write),
+      })),
+    );
+    const [first, ...others] = ranked;
+    if (first === undefined) return undefined;
+
+    const { key } = first.shown;
+    const merged = others.length === 0 ? first : mergeWrites(first, ranked);
+    const parsed =
+      merged.value === first.value
+        ? ok(first.shown)
+        : this.parse(this.entryKey(key), JSON.stringify(merged.value));
+    const { value } = parsed.ok ? parsed.value : first;
+    const { edits } = parsed.ok ? merged : recordLosses(first, ranked);
+
+    const winner = { ...first.shown, value };
+    const concurrent = others.map(({ shown }) => shown);
+    const isMergeInvalid = !parsed.ok;
+    const row = value === undefined ? undefined : { ...winner, value, concurrent, isMergeInvalid };
+    const conflicts = this.findConflicts(key, { ...first, value, edits });
+    return { winner, row, state: { value, edits }, conflicts, writes };
+  }
+
+  private findConflicts(key: K, merged: RowWrite & { value: V | undefined }): Conflict<K>[] {
+    const isRowDeleted = this.deletes(merged.value);
+    return merged.edits.flatMap((edit) => {
+      const { path, lost } = edit;
+      if (lost === undefined) return [];
+
+      // Two deletions of a row agree, even if they mark it with different values.
+      const isAlsoDeletion = path.length === 0 && lost.value && this.deletes(lost.value as V);
+      if (isRowDeleted && isAlsoDeletion) return [];
+
+      const value = isRowDeleted ? undefined : valueAt(merged.value, path);
+      const kept = { ...(editAt(merged, path) ?? merged), value };
+      return { key, path, lost: { ...edit, value: lost.value }, kept, isRowDeleted };
+    });
+  }
+
   /** Returns undefined if the entry is deleted, or if its key or its value is invalid. */
   private readonly read = oncePer((entry: Entry): ValidWrite<K, V> | undefined => {
     const stored = decodeWrite(entry);
@@ -364,20 +534,14 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const index = this.indexOf(replica);
     for (const entryKey of index.changed) {
       index.changed.delete(entryKey);
-      const writes = strongestFirst(this.validWrites(replica, entryKey));
+      const writes = concurrentWrites(this.validWrites(replica, entryKey));
       if (hasSameWrites(writes, index.decided.get(entryKey)?.writes ?? [])) continue;
 
       index.sorted = undefined;
       index.revision += 1;
-      const [winner, ...concurrent] = writes.map(({ shown }) => shown);
-      if (winner === undefined) {
-        index.decided.delete(entryKey);
-        continue;
-      }
-
-      const { value } = winner;
-      const row = value === undefined ? undefined : { ...winner, value, concurrent };
-      index.decided.set(entryKey, { winner, row, writes });
+      const decided = this.merge(writes);
+      if (decided === undefined) index.decided.delete(entryKey);
+      else index.decided.set(entryKey, decided);
     }
     return index.decided;
   }
@@ -405,12 +569,6 @@ function hasSameWrites<K, V>(
   return writes.length === others.length && writes.every((one, at) => isSame(one, others[at]));
 }
 
-function encodeCopy(write: StoredWrite, self: NodeId): Uint8Array {
-  const { stamp, version, seen, below, value: json, author, origin } = write;
-  const copyOf = origin === self ? undefined : keyOfNodeId(origin);
-  return writeRecord.encode({ ...stamp, version, seen, below, json, author, copyOf });
-}
-
 function invalid(
   entryKey: string,
   detail: string,
@@ -418,11 +576,4 @@ function invalid(
 ): WriteRefusal {
   const place = [...entryKey.split("/"), ...(known.place ?? [])];
   return { status: 422, detail: `${entryKey}: ${detail}`, errors: [{ detail, ...known, place }] };
-}
-
-/** Whether a JSON value has at most `depth` levels, and only finite numbers. */
-function isBounded(value: unknown, depth: number): boolean {
-  if (typeof value === "number") return Number.isFinite(value);
-  if (typeof value !== "object" || value === null) return true;
-  return depth > 0 && Object.values(value).every((inner) => isBounded(inner, depth - 1));
 }

@@ -13,10 +13,11 @@ export class Wiper implements Service {
   private stored: ReadonlySet<string> = new Set();
   private isDue = false;
   private isPausing = false;
+  private cancelErasure: (() => void) | undefined;
 
   constructor(
     private readonly context: NodeContext,
-    private readonly table: Pick<AnyLwwMap, "privateWrites" | "isChangedBy">,
+    private readonly table: Pick<AnyLwwMap, "privateWrites" | "eraseLostValues" | "isChangedBy">,
   ) {}
 
   start(): void {
@@ -30,10 +31,15 @@ export class Wiper implements Service {
   }
 
   stop(): void {
+    this.cancelErasure?.();
     if (this.isDue) this.context.mesh.erase("file");
   }
 
   private poll(): void {
+    // This writes entries, so it has to wait until the mesh has announced the current ones.
+    this.cancelErasure?.();
+    this.cancelErasure = this.context.timers.set(0, () => this.table.eraseLostValues(this.context));
+
     const values = this.table
       .privateWrites(this.context.replica)
       .flatMap(({ key, value }) => (value === undefined ? [] : `${key} ${value}`));

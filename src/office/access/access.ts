@@ -42,9 +42,8 @@ export class Access {
       host: () => this.context.use(peopleFeature).hostOf(sender),
       author: async () => authorOf(caller, await caller.host()),
       change: (changes) => this.change(caller, changes),
-      check: async (changes) => {
-        prepareChanges(this.context, changes, this.requesterOf(caller, await caller.host()));
-      },
+      check: async (changes) =>
+        prepareChanges(this.context, changes, this.requesterOf(caller, await caller.host())),
     };
     return ok(caller);
   }

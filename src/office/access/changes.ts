@@ -16,6 +16,8 @@ import { checkQuota } from "./quotas.ts";
 interface PreparedChange extends Change {
   readonly table: AnyLwwMap;
   readonly written: Written<unknown, unknown>;
+  /** The result of `Feature.defaultsOf`, from before any change of the request was stored. */
+  readonly defaults: unknown;
 }
 
 /**
@@ -39,9 +41,10 @@ export function prepareChanges(
   for (const [declared, feature] of features) declared.checkChanges?.(parsed, feature, requester);
   if (requester.role !== "admin") checkPermissions(context, changes, requester);
 
-  const implied = features.flatMap(
-    ([declared, feature]) => declared.impliedChanges?.(parsed, feature) ?? [],
-  );
+  const askedKeys = new Set(changes.map(({ key }) => key));
+  const implied = features
+    .flatMap(([declared, feature]) => declared.impliedChanges?.(parsed, feature) ?? [])
+    .filter(({ key }) => !askedKeys.has(key));
   return [...implied.map((change) => prepared(context, change)), ...changes];
 }
 
@@ -62,9 +65,9 @@ export function storeChanges(
   if (!isAdministrator) checkQuota(context, author, changes);
 
   const stored: AuditedChange[] = [];
-  const store = ({ table, key, value, written }: PreparedChange) => {
+  const store = ({ table, key, value, written, defaults }: PreparedChange) => {
     const before = table.get(replica, written.key);
-    orRefuse(table.set(context, written.key, value, author));
+    orRefuse(table.set(context, written.key, value, author, defaults));
     stored.push({ table, key, value, before });
   };
 
@@ -85,12 +88,20 @@ function lastOfEachKey(changes: readonly Change[]): Change[] {
   return [...new Map(changes.map((change) => [change.key, change])).values()];
 }
 
-function prepared({ mesh }: FeatureContext, { key, value }: Change): PreparedChange {
-  const table = mesh.tables.lwwMapOf(key);
+function prepared(context: FeatureContext, { key, value }: Change): PreparedChange {
+  const table = context.mesh.tables.lwwMapOf(key);
   if (table === undefined) throw new Error(`No LWW map has the key ${key}.`);
 
   const json = value === undefined ? undefined : JSON.stringify(value);
-  return { table, key, value, written: orRefuse(table.parse(key, json)) };
+  const written = orRefuse(table.parse(key, json));
+  return { table, key, value, written, defaults: findDefaults(context, key) };
+}
+
+/** Returns the fields that a thing has without a row of its own. See `Feature.defaultsOf`. */
+export function findDefaults({ features }: FeatureContext, entryKey: string): unknown {
+  return [...features]
+    .map(([declared, feature]) => declared.defaultsOf?.(entryKey, feature))
+    .find((defaults) => defaults !== undefined);
 }
 
 function checkPermissions(

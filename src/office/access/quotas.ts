@@ -6,8 +6,9 @@ import { fault } from "#base/problems/fault";
 import type { Author } from "#feature/author";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
+import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 import type { Entry } from "#mesh/protocol/replica/entry";
-import { type Attribution, decodeWrite } from "#mesh/tables/lww-map-write";
+import { decodeWrite } from "#mesh/tables/lww-map-write";
 
 /** The rows of one token: enough for a target in each room of a large office. */
 export const TOKEN_ROWS_MAX = 256;

@@ -35,8 +35,7 @@ const storedSessions = ofTables(SOURCES, (replica) => {
   const names = new Map(currentAdministrators(replica).map(({ key, value }) => [key, value.name]));
 
   // Two Pis may have chosen the same slot at the same time. Both sessions are valid then.
-  const writes = sessionTable.rows(replica).flatMap((row) => [row, ...row.concurrent]);
-  return writes.flatMap(({ key, value }) => {
+  return sessionTable.writes(replica).flatMap(({ key, value }) => {
     const name = names.get(key.administrator);
     const password = passwordTable.get(replica, key.administrator);
     if (name === undefined || value === undefined || value.password !== password?.id) return [];

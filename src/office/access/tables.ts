@@ -42,6 +42,7 @@ export const administratorTable = lwwMap({
   key: idKey,
   schema: v.object({ name: accountName, created: creationSchema }),
   log: ["name"],
+  hasFields: () => true,
   example: { key: EXAMPLE_ID, value: { name: "Bea", created: EXAMPLE_CREATION } },
   lists,
 });

@@ -1,8 +1,16 @@
 // Builds the change that requests a manual override. The change is stored in `switchTable`, and the
-// Pi that serves the actuator applies it in `last-request.ts`.
+// Pi that serves the actuator applies it in `last-request.ts`. This file also cleans up after a
+// deleted actuator.
 
 import type { Change } from "#base/change";
+import { ACTUATOR_KINDS } from "#base/readings/actuator";
+import { mappingOf } from "#base/settings/values";
 import type { Millis } from "#base/time/time";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { endedDevices } from "../devices/changes.ts";
+import { settingRemoval } from "../settings/changes.ts";
+import { settingsTable } from "../settings/tables.ts";
+import { switchTable } from "./tables.ts";
 
 /** A person's request to start or end a manual override. */
 export interface SwitchRequest {
@@ -20,5 +28,35 @@ export function switchChange(
   { room, actuator, ticket }: Readonly<Record<"room" | "actuator" | "ticket", string>>,
   { state, forMs }: SwitchRequest,
 ): Change {
-  return { key: `switch/${room}/${actuator}`, value: { state, forMs, ticket } };
+  return switchTable.change({ room, actuator }, { state, forMs, ticket });
+}
+
+/**
+ * Deletes the manual overrides and the rules of the devices that end with `changes`, so that they
+ * can't switch another device later. A rule that also gives advice keeps giving it.
+ */
+export function releaseDevices(changes: readonly Change[], replica: Replica): Change[] {
+  const ended = endedDevices(changes, replica);
+  if (ended.length === 0) return [];
+
+  const overrides = switchTable
+    .rows(replica)
+    .filter(({ key }) => ended.includes(key.actuator))
+    .map(({ key }) => switchTable.change(key));
+
+  const rules = settingsTable.rows(replica).flatMap(({ key, value }) => {
+    const id = switchedDevice(value.value);
+    if (id === undefined || !ended.includes(id)) return [];
+
+    const { switch: _, ...advice } = mappingOf(value.value);
+    if (advice.say === undefined) return settingRemoval(key);
+    return settingsTable.change(key, { value: advice });
+  });
+  return [...overrides, ...rules];
+}
+
+/** Returns the ID of the device that a rule switches, unless the rule is for a kind of device. */
+export function switchedDevice(rule: unknown): string | undefined {
+  const id = mappingOf(rule).switch;
+  return typeof id === "string" && !ACTUATOR_KINDS.some((kind) => kind === id) ? id : undefined;
 }

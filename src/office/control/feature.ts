@@ -12,14 +12,14 @@
 
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
-import { mappingOf } from "#base/settings/values";
 import type { AdviceRule } from "#config/shared/advice-rule";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { Refused } from "#feature/operation";
 import { permission } from "#feature/permission";
-import { officeDevices } from "../devices/devices.ts";
+import { isDeletedDevice, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
+import { deviceTable } from "../devices/tables.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { mayUseRoom } from "../rooms/permissions.ts";
@@ -30,6 +30,7 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import { actuatorDocument, actuatorProblems } from "./actuator-views.ts";
 import { Actuators } from "./actuators.ts";
 import { Advice } from "./advice/advice.ts";
+import { releaseDevices, switchedDevice } from "./changes.ts";
 import { type Control, controlOperations } from "./operations.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
@@ -61,6 +62,7 @@ export const controlFeature: Feature<Control> = {
     actuators.checkChanges(changes);
     checkRules(changes, actuators.context);
   },
+  impliedChanges: (changes, { actuators }) => releaseDevices(changes, actuators.context.replica),
   problems: ({ actuators }, { use }) => actuatorProblems(actuators.all(), use(devicesFeature)),
   create(context) {
     const { use } = context;
@@ -96,16 +98,24 @@ function hasThermostat(replica: FeatureContext["replica"], id: string): boolean 
   return device?.role === "actuator" && ["heating", "cooling"].includes(device.config.kind);
 }
 
-/** Throws `Refused` for a rule that names a heater or a cooler by its id. */
+/** Throws `Refused` for a rule that names a heater, a cooler or a deleted device by its ID. */
 function checkRules(changes: readonly Change[], { replica }: FeatureContext): void {
   for (const { key, value } of settingsTable.writtenBy(changes)) {
-    const id = mappingOf(value?.value).switch;
-    if (typeof id === "string" && hasThermostat(replica, id)) {
-      const detail =
-        `A rule can't switch "${id}", because a thermostat controls it. Use the room's ` +
-        "thermostat instead.";
+    const id = switchedDevice(value?.value);
+    if (id === undefined) continue;
+
+    const refuse = (reason: string) => {
+      const detail = `A rule can't switch "${id}", because ${reason}`;
       const place = [settingsTable.name, ...key.split("."), "switch"];
-      throw new Refused(422, `${key}.switch: ${detail}`, [{ place, detail }]);
+      return new Refused(422, `${key}.switch: ${detail}`, [{ place, detail }]);
+    };
+    if (hasThermostat(replica, id)) {
+      throw refuse("a thermostat controls it. Use the room's thermostat instead.");
     }
+
+    const written = changes.find((change) => deviceTable.keyOf(change.key) === id);
+    const isDeleted = written ? written.value === undefined : isDeletedDevice(replica, id);
+    const isNewChoice = switchedDevice(settingsTable.get(replica, key)?.value) !== id;
+    if (isDeleted && isNewChoice) throw refuse("that device was deleted. Choose another device.");
   }
 }

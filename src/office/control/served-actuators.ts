@@ -10,6 +10,7 @@ import { createActuator } from "#firmware-bridge/actuators/catalogue";
 import type { ActuatorConfig } from "#firmware-bridge/catalogue";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { actuatorTable, rowsOf } from "../devices/actuators/tables.ts";
+import { blockedDevices } from "../devices/conflicts.ts";
 import { type ActuatorDevice, isInNetwork, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { HeardPublisher } from "../devices/heard-publisher.ts";
@@ -281,9 +282,10 @@ export class ServedActuators implements Service {
     const goesOn = this.isStopped
       ? control.hasTimer && this.devices.workingPis().size > 1
       : control.hasTimer || !this.served.has(device.id);
+    const isBlocked = blockedDevices(this.context.replica).has(device.id);
     // The office keeps controlling the network devices of a removed Pi, and would mistake a last
     // command for a manual override. Wired devices have no other Pi, so they always become safe.
-    const isLeftToOthers = goesOn || this.context.mesh.isForgotten;
+    const isLeftToOthers = (goesOn && !isBlocked) || this.context.mesh.isForgotten;
     const leftState = isInNetwork(device) && isLeftToOthers ? "as-it-is" : "safe";
     await control.close(isRemoved ? "removed" : leftState);
     if (checked !== undefined && !isRemoved) publisher.write(control, checked, "last");

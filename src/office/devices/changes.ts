@@ -2,7 +2,10 @@
 
 import type { Change } from "#base/change";
 import { takePassword } from "#firmware-bridge/actuators/url-password";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { isDeletedDevice } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
+import { deviceTable } from "./tables.ts";
 
 /** The dashboard adds devices at `#/devices/new`, and Valibot drops the others from records. */
 export const RESERVED_DEVICE_IDS: readonly string[] = ["new", "constructor", "prototype"];
@@ -44,6 +47,18 @@ export function passwordChange(id: string, password?: string): Change {
 /** Removes a device. If a Pi still finds it, it is listed as new again. */
 export function removalChanges(id: string): Change[] {
   return [{ key: `device/${id}` }, passwordChange(id)];
+}
+
+/**
+ * Returns the IDs whose former device ends with these changes, so that each feature can delete what
+ * belonged to that device. Adding a device under the ID of a deleted one counts too, because the Pi
+ * that deleted it may not have known about everything that belonged to it.
+ */
+export function endedDevices(changes: readonly Change[], replica: Replica): string[] {
+  return deviceTable
+    .writtenBy(changes)
+    .filter(({ key, value }) => value === undefined || isDeletedDevice(replica, key))
+    .map(({ key }) => key);
 }
 
 /** Gives all devices of a Pi to the one that replaces it. */

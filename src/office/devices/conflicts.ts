@@ -54,8 +54,8 @@ function refusal(status: number, id: string, mistake: InputMistake): Refused {
 }
 
 /**
- * The devices that no Pi opens, with the reasons. Administrators can add such devices while their
- * Pis are out of contact. Adopted devices win, and then the first id.
+ * The devices that no Pi opens, with the reasons. Such devices result from changes that were made
+ * on both sides of a network partition. Adopted devices win, and then the first id.
  */
 export const blockedDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, string> => {
   const taken = new TakenPlaces();
@@ -64,6 +64,10 @@ export const blockedDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<st
       Number(right.isAdopted) - Number(left.isAdopted) || (left.id < right.id ? -1 : 1),
   );
   const reasons = inOrder.flatMap((one) => {
+    if (deviceTable.row(replica, one.id)?.isMergeInvalid) {
+      return [[one.id, diagnose("conflict-merge")] as const];
+    }
+
     const mistake = mistakeIn(one) ?? taken.take(one);
     return mistake === undefined ? [] : [[one.id, diagnosisOf(mistake)] as const];
   });

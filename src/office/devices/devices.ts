@@ -79,6 +79,11 @@ export function wasEverAdopted(replica: Replica, id: string): boolean {
   return deviceTable.winner(replica, deviceTable.entryKey(id)) !== undefined;
 }
 
+/** Whether an ID belonged to a device that has been deleted. */
+export function isDeletedDevice(replica: Replica, id: string): boolean {
+  return wasEverAdopted(replica, id) && deviceTable.get(replica, id) === undefined;
+}
+
 /** Whether a device has this ID, or had it before it was deleted. */
 export function isDeviceIdTaken(replica: Replica, id: string): boolean {
   return officeDevices(replica).has(id) || wasEverAdopted(replica, id);

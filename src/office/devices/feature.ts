@@ -8,12 +8,14 @@
 // broker sends slow values often, two of them only stand by.
 
 import type { Feature } from "#feature/feature";
+import { endedDevices } from "./changes.ts";
 import { checkDeviceChanges } from "./conflicts.ts";
+import { officeDevices } from "./devices.ts";
 import { deviceOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { Devices } from "./served-devices.ts";
 import { confirmationProblems, deviceProblems } from "./status.ts";
-import { DEVICE_TABLES } from "./tables.ts";
+import { DEVICE_TABLES, deviceTable, passwordTable } from "./tables.ts";
 
 export const devicesFeature: Feature<Devices> = {
   tag: "Devices",
@@ -21,6 +23,12 @@ export const devicesFeature: Feature<Devices> = {
   schemas,
   operations: deviceOperations,
   checkChanges: (changes, { context }) => checkDeviceChanges(changes, context.replica),
+  impliedChanges: (changes, { context }) =>
+    endedDevices(changes, context.replica)
+      .filter((id) => passwordTable.get(context.replica, id) !== undefined)
+      .map((id) => passwordTable.change(id)),
+  defaultsOf: (entryKey, { context }) =>
+    officeDevices(context.replica).get(deviceTable.keyOf(entryKey) ?? "")?.settings,
   problems: (devices) => [...deviceProblems(devices), ...confirmationProblems(devices)],
   create: (context) => context.run(new Devices(context)),
 };

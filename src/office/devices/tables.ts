@@ -137,6 +137,7 @@ export const deviceTable = lwwMap({
     ),
   whyTooLong: codesTooLong,
   log: "with value",
+  hasFields: () => true,
   example: { key: "desk", value: { platform: "push", name: "Desk", pi: EXAMPLE_KEY } },
   lists,
 });

@@ -110,6 +110,7 @@ export const phoneTable = lwwMap({
   schema: v.object({ person: personName, code: v.optional(phoneCode) }),
   isPrivate: () => true,
   log: "never",
+  hasFields: () => true,
   example: { key: "3c:22:fb:01:02:03", value: { person: "Ana" } },
   lists: [...lists, "rooms"],
 });
@@ -121,6 +122,7 @@ export const labelTable = lwwMap({
   schema: hostLabelBody,
   isPrivate: () => true,
   log: "never",
+  hasFields: () => true,
   example: { key: "3c:2a:f4:01:02:03", value: { name: "Printer", watched: true } },
   lists,
 });

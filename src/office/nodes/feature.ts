@@ -13,7 +13,7 @@ import { nodeOperations } from "./operations.ts";
 import { piProblems } from "./problems.ts";
 import { restartTable, updaterTable } from "./restarts.ts";
 import * as schemas from "./schemas.ts";
-import { NODE_TABLES } from "./tables.ts";
+import { NODE_TABLES, piTable } from "./tables.ts";
 
 export const nodesFeature: Feature<Nodes> = {
   tag: "Pis",
@@ -39,5 +39,6 @@ export const nodesFeature: Feature<Nodes> = {
   ],
   checkChanges: (changes, { naming }) => naming.checkChanges(changes),
   problems: (nodes, context) => piProblems(context, nodes.list(), nodes.publisher.faultsFound),
+  defaultsOf: (entryKey) => (piTable.has(entryKey) ? {} : undefined),
   create: (context) => new Nodes(context),
 };

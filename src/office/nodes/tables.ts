@@ -40,6 +40,7 @@ export const piTable = lwwMap({
   key: nodeKey,
   schema: v.object({ name: v.optional(name), room: v.optional(name) }),
   log: "with value",
+  hasFields: () => true,
   example: { key: EXAMPLE_KEY, value: { name: "lab-pi", room: "lab" } },
   lists,
 });

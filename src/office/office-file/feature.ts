@@ -10,6 +10,7 @@ import { optionalField } from "#feature/fields";
 import { operation } from "#feature/operation";
 import { exportOffice } from "./export.ts";
 import { importChanges, rethrowWithKeysOfFile } from "./import.ts";
+import { previewChanges } from "./preview.ts";
 import * as schemas from "./schemas.ts";
 
 /** This is enough for 1,000 devices and 1,000 rules. */
@@ -30,7 +31,7 @@ export const officeFileFeature: Feature<object> = {
     }),
     operation({
       at: "PUT /v1/office-file",
-      summary: "Import settings, rooms and devices, saving only the differences",
+      summary: "Import settings, rooms and devices as a JSON Merge Patch",
       needs: "admin",
       query: v.strictObject({
         dry_run: optionalField(
@@ -54,16 +55,11 @@ export const officeFileFeature: Feature<object> = {
       },
       run: async ({ query, body, caller, context }) => {
         const changes = importChanges(context, body, query.prune === "yes" ? "remove" : "keep");
-        const done = query.dry_run === "yes" ? caller.check(changes) : caller.change(changes);
-        await done.catch(rethrowWithKeysOfFile);
+        const checked = await caller.check(changes).catch(rethrowWithKeysOfFile);
+        const preview = previewChanges(context, checked);
+        if (query.dry_run !== "yes") await caller.change(changes).catch(rethrowWithKeysOfFile);
 
-        return {
-          changed: changes.length > 0,
-          changes: changes.map(({ key, value }) => ({
-            key,
-            action: value === undefined ? ("remove" as const) : ("set" as const),
-          })),
-        };
+        return { changed: changes.length > 0, changes: preview };
       },
     }),
   ],

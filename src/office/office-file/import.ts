@@ -5,11 +5,14 @@ import { parseNodeId } from "#base/id";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import {
   isMapping,
+  isSameJson,
   mappingOf,
+  mergePatch,
   patchBetween,
   secretHint,
   type Values,
   valueAt,
+  withValue,
 } from "#base/settings/values";
 import { unknownName } from "#base/text/nearest";
 import { roomKey } from "#base/text/room-name";
@@ -19,24 +22,30 @@ import { renameOldKeys } from "#config/renamed-keys";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import { deviceSchema } from "#firmware-bridge/catalogue";
+import { findDefaults } from "../access/changes.ts";
 import { calendarChange } from "../calendars/changes.ts";
 import { calendarTable } from "../calendars/tables.ts";
 import { enteredDeviceChanges, removalChanges } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import type { DeviceSettings } from "../devices/schemas.ts";
 import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
-import { deviceTable } from "../devices/tables.ts";
+import { deviceTable, passwordTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { withRoomKeys } from "../rooms/identity/stored-names.ts";
 import { roomTable } from "../rooms/tables.ts";
-import { thermostatTable } from "../rooms/targets/tables.ts";
+import {
+  THERMOSTAT_FIELDS,
+  type ThermostatValue,
+  thermostatTable,
+} from "../rooms/targets/tables.ts";
 import { settingChanges } from "../settings/changes.ts";
 import { canBeSecret } from "../settings/secrets.ts";
 import { settingsDocument } from "../settings/view.ts";
 import { convertOldFile } from "../upgrade/old-file.ts";
 import { exportOffice } from "./export.ts";
+import { completeItems, findClearedKeys } from "./merge.ts";
 
 /** Whether to remove the things that a section of the file does not list. */
 type Unlisted = "keep" | "remove";
@@ -50,11 +59,18 @@ const CONNECTION_SECTIONS = /^(?:notifications|chat|influx|mqtt)$/;
  * Throws `Refused` with 422 and all mistakes that it can find in the file. Conflicts between values
  * are only found when the changes are checked.
  */
-export function importChanges(context: FeatureContext, file: Values, unlisted: Unlisted): Change[] {
+export function importChanges(
+  context: FeatureContext,
+  given: Values,
+  unlisted: Unlisted,
+): Change[] {
   const now = exportOffice(context);
-  const givenTwice = renameOldKeys(file);
-  const keptDevices = unlisted === "remove" && file.devices !== undefined ? {} : now.devices;
-  const inOldSections = convertOldFile(context, file, mappingOf(keptDevices));
+  const givenTwice = renameOldKeys(given);
+  const keptDevices = unlisted === "remove" && given.devices !== undefined ? {} : now.devices;
+  const inOldSections = convertOldFile(context, given, mappingOf(keptDevices));
+
+  const cleared = findClearedKeys(given);
+  const file = unlisted === "keep" ? completeItems(given, withRoomNames(context, now)) : given;
   removeEmptyKeys(officeFileSchema, file);
   // A connection is checked later, as a whole, because the file can leave out its secrets.
   const mistakes = findProblems(officeFileSchema, file).filter(
@@ -75,12 +91,34 @@ export function importChanges(context: FeatureContext, file: Values, unlisted: U
   const listed = new Set(wanted.map(({ key }) => key));
   const differing = wanted.filter((change) => !isAsExported(change, now, context));
   const changes = [
-    ...changedSettings(context, settings, unlisted),
+    ...changedSettings(context, settings, unlisted, cleared),
+    ...cleared.flatMap((keys) => clearRow(keys, now)),
     ...(prunesDevices ? deviceRemovals(context, listed) : []),
     ...(prunesRooms ? roomRemovals(context, listed) : []),
     ...differing,
   ];
   return resolved(context, changes).filter((change) => !isStored(context, change));
+}
+
+/** An export leaves out a room's name if only a Pi's file has it, but an import must keep it. */
+function withRoomNames({ use }: FeatureContext, exported: Values): Values {
+  const named = use(roomsFeature)
+    .known()
+    .filter(({ name }) => name !== undefined)
+    .map(({ room, name }) => [room, { name }]);
+  return { ...exported, rooms: mergePatch(Object.fromEntries(named), exported.rooms) };
+}
+
+/** Deletes the row for a key that is null in the file, if that key has a row of its own. */
+function clearRow(keys: readonly string[], now: Values): Change[] {
+  const [section, id = "", part, field] = keys;
+  if (section === "devices" && part === "password") return [passwordTable.change(id)];
+  if (section !== "rooms") return [];
+  if (part === "calendar") return [calendarTable.change({ room: id })];
+  if (part !== "thermostat" || valueAt(now, keys) === undefined) return [];
+
+  const fields = THERMOSTAT_FIELDS.filter((name) => name === (field ?? name));
+  return fields.map((name) => thermostatTable.change({ room: id, field: name }));
 }
 
 /** Replaces the names of rooms by their keys, so that they can be compared with what is stored. */
@@ -116,14 +154,18 @@ function missingSecrets(file: Values, now: Values, path: readonly string[] = [])
   });
 }
 
-function changedSettings(context: FeatureContext, settings: Values, unlisted: Unlisted): Change[] {
+function changedSettings(
+  context: FeatureContext,
+  settings: Values,
+  unlisted: Unlisted,
+  cleared: readonly (readonly string[])[],
+): Change[] {
   const now = settingsDocument(context.replica, "administrator");
-  // A rule or an announcement in the file is complete, so the fields that it lacks are removed.
-  const items = {
-    rules: within(now.values.rules, settings.rules),
-    notifications: within(now.values.notifications, settings.notifications),
-  };
-  const before = unlisted === "remove" ? within(now.values, settings) : items;
+
+  // The import removes everything that `before` has and the file lacks.
+  const rules = within(now.values.rules, settings.rules);
+  let before = unlisted === "remove" ? within(now.values, settings) : { rules };
+  for (const keys of cleared) before = withValue(before, keys, valueAt(now.values, keys));
 
   return settingChanges(now, patchBetween(before, settings) ?? {}, context.random);
 }
@@ -165,8 +207,9 @@ function roomChanges(rooms: Values) {
     const { thermostat, calendar, ...place } = mappingOf(entry);
     const parts: Change[] = [];
 
-    for (const [field, value] of Object.entries(mappingOf(thermostat))) {
-      parts.push({ key: `${thermostatTable.name}/${room}/${field}`, value });
+    for (const field of THERMOSTAT_FIELDS) {
+      const value = mappingOf(thermostat)[field] as ThermostatValue | undefined;
+      if (value !== undefined) parts.push(thermostatTable.change({ room, field }, value));
     }
     if (typeof calendar === "string") parts.push(calendarChange(room, calendar));
 
@@ -175,9 +218,7 @@ function roomChanges(rooms: Values) {
       field,
       typeof value === "number" ? String(value) : value,
     ]);
-    // A room that has nothing else only exists through its own row.
-    const needsRow = fields.length > 0 || parts.length === 0;
-    return needsRow ? [roomTable.change(room, Object.fromEntries(fields)), ...parts] : parts;
+    return [roomTable.change(room, Object.fromEntries(fields)), ...parts];
   });
 }
 
@@ -203,27 +244,23 @@ function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>):
  * Whether an export would show the value of a change. Such a value need not be stored in this form:
  * it can be a placeholder, or the settings of a sensor that a Pi has found.
  */
-function isAsExported({ key, value }: Change, now: Values, { replica }: FeatureContext): boolean {
+function isAsExported({ key, value }: Change, now: Values, context: FeatureContext): boolean {
+  if (isSameJson(value, findDefaults(context, key))) return true;
+
   const exported = valueAt(now, keysInFile(key.split("/")));
   if (roomTable.has(key) && isMapping(exported)) {
     const { thermostat: _thermostat, calendar: _calendar, ...row } = exported;
-    return isSame(value, row);
+    return isSameJson(value, row);
   }
 
-  const device = officeDevices(replica).get(deviceTable.keyOf(key) ?? "");
-  return isSame(value, device?.settings ?? exported);
+  return isSameJson(value, exported);
 }
 
 function isStored({ mesh, replica }: FeatureContext, { key, value }: Change): boolean {
   const winner = mesh.tables.lwwMapOf(key)?.winner(replica, key);
   // A sensor that a Pi uses by itself has no row, and it takes a stored deletion to remove it.
   if (winner === undefined) return value === undefined && !deviceTable.has(key);
-  return isSame(winner.value, value);
-}
-
-/** Whether two values are the same JSON, in any order of keys. */
-function isSame(left: unknown, right: unknown): boolean {
-  return patchBetween({ value: left }, { value: right }, 1) === undefined;
+  return isSameJson(winner.value, value);
 }
 
 /** Throws an error from checking the changes again, with the keys of the file as its places. */

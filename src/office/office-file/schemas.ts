@@ -20,6 +20,14 @@ export const importResultSchema = v.object({
     v.object({
       key: described(v.string(), "The item that was different, such as `device/heater`."),
       action: word(["set", "remove"]),
+      fields: list(
+        v.object({
+          field: described(v.string(), "The field's name. It is empty if the item is one value."),
+          before: described(v.unknown(), "The old value, or null if the field wasn't set."),
+          after: described(v.unknown(), "The new value, or null if the field is removed."),
+        }),
+      ),
     }),
   ),
 });
+export type ImportedChange = v.InferOutput<typeof importResultSchema>["changes"][number];

@@ -84,9 +84,10 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
       409: NOT_EMPTY,
     },
     versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
-    run: ({ params, query, caller, context }, { rooms }) => {
+    run: async ({ params, query, caller, context }, { rooms }) => {
       const { changes } = deletionOf(knownView(params.room, rooms), context.use(roomsFeature));
-      return query.dry_run === "yes" ? caller.check(changes) : caller.change(changes);
+      if (query.dry_run === "yes") await caller.check(changes);
+      else await caller.change(changes);
     },
   }),
 ];

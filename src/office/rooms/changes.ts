@@ -5,6 +5,7 @@ import type { Change } from "#base/change";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { PlanPicture, PlanPlace, RoomDocument } from "./schemas.ts";
 import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
+import type { KnownRoom } from "./views.ts";
 
 /** In the unit of its kind. Null: no target. */
 type Wanted = number | boolean | null;
@@ -34,10 +35,7 @@ export type RoomFields = { readonly [F in "name" | "floor" | "building"]?: strin
 };
 
 /** Changes the settings of a room. A missing field stays, and "" deletes one. */
-export function roomChange(
-  room: Partial<RoomDocument> & Pick<RoomDocument, "room">,
-  changed: RoomFields,
-): Change {
+export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields): Change {
   const given = room.name === nameOfRoomKey(room.room) ? "" : room.name;
   const { name = given, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);

@@ -8,6 +8,7 @@
 // over. Everything that people set through it stays.
 
 import type { Feature } from "#feature/feature";
+import { roomChange } from "./changes.ts";
 import { confirmationChanges } from "./identity/room-details.ts";
 import { waitingRules, withRoomKeys } from "./identity/stored-names.ts";
 import { Rooms } from "./office-rooms.ts";
@@ -16,7 +17,7 @@ import { roomPermissions } from "./permissions.ts";
 import { planOperations } from "./plan/operations.ts";
 import { leftRoomChanges } from "./room-life.ts";
 import * as schemas from "./schemas.ts";
-import { ROOM_TABLES } from "./tables.ts";
+import { ROOM_TABLES, roomTable } from "./tables.ts";
 import { thermostatTable } from "./targets/tables.ts";
 
 export const roomsFeature: Feature<Rooms> = {
@@ -32,5 +33,10 @@ export const roomsFeature: Feature<Rooms> = {
     ...leftRoomChanges(changes, context.replica),
     ...confirmationChanges(changes, context),
   ],
+  defaultsOf(entryKey, rooms) {
+    const key = roomTable.keyOf(entryKey);
+    const known = key && rooms.known().find(({ room }) => room === key);
+    return known ? roomChange(known, {}).value : undefined;
+  },
   create: (context) => context.run(new Rooms(context)),
 };

@@ -13,7 +13,7 @@ import { deviceTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
 import { nodeName, roomOfNode } from "../nodes/nodes.ts";
 import { piTable } from "../nodes/tables.ts";
-import { FIRST_RULE_KEY } from "../settings/shared/ready-rules.ts";
+import { settingRemoval } from "../settings/changes.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
 import { findRoom, haveSameName } from "./find-room.ts";
@@ -149,7 +149,8 @@ export function existingOrAdded(text: string, rooms: KnownRooms): RoomChanges {
   checkNameIsClear(text, rooms.known());
   const { name, ...place } = nameAndPlace(text, rooms.known());
   const room = newRoomKey(name, place, rooms);
-  return { room, changes: [roomChange({ room }, room === name ? place : { name, ...place })] };
+  const added = roomChange({ room }, room === name ? place : { name, ...place });
+  return { room, changes: [...clearingChanges(room, rooms), added] };
 }
 
 /** Refuses with 404 the exact key of a deleted room, so that it never reaches a namesake. */
@@ -181,13 +182,7 @@ function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
     const named: unknown = Object(value.value).room;
     const isForRoom =
       key.startsWith("rules.") && typeof named === "string" && roomKey(named) === room;
-    if (!isForRoom) return [];
-
-    // Without its row, the first rule would apply to all rooms again.
-    return {
-      key: settingsTable.entryKey(key),
-      ...(key === FIRST_RULE_KEY && { value: { value: null } }),
-    };
+    return isForRoom ? settingRemoval(key) : [];
   });
 }
 

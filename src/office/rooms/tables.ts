@@ -41,6 +41,7 @@ export const targetTable = lwwMap<RoomAndKind, StoredTarget>({
   key: roomAndKind,
   schema: ({ kind }) => TARGET_SCHEMAS[kind],
   log: "with value",
+  isDeletion: ({ value, preset }) => value === null && preset === undefined,
   example: { key: { room: "lab", kind: "temperature" }, value: { value: 21, before: null } },
   lists: [...lists, "thermostats"],
 });
@@ -58,6 +59,8 @@ export const roomTable = lwwMap({
     deleted: v.optional(v.literal(true)),
   }),
   log: "with value",
+  hasFields: () => true,
+  isDeletion: ({ deleted }) => deleted === true,
   example: { key: "lab", value: { name: "Laboratory", floor: "2" } },
   lists: [...lists, "people"],
 });

@@ -10,6 +10,7 @@ import { hostFor } from "./secrets.ts";
 import { itemNoun } from "./shared/item-id.ts";
 import { leavesOf } from "./shared/leaves.ts";
 import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
+import { settingsTable } from "./tables.ts";
 
 /**
  * The changes that apply a JSON Merge Patch (RFC 7396) to the settings, one for each key that gets
@@ -34,18 +35,20 @@ export function settingChanges(
   }
   const settingAt = (key: string) => (next.has(key) ? next : shown).get(key);
   return [...next].flatMap(([key, value]): Change | [] => {
-    if (value === undefined && key === FIRST_RULE_KEY && stored.includes(key)) {
-      return { key: `setting/${key}`, value: { value: null } };
-    }
-    if (value === undefined) return stored.includes(key) ? { key: `setting/${key}` } : [];
+    if (value === undefined) return stored.includes(key) ? settingRemoval(key) : [];
     if (JSON.stringify(value) === JSON.stringify(shown.get(key))) return [];
-    return { key: `setting/${key}`, value: { value, host: hostFor(key, settingAt) || undefined } };
+    return settingsTable.change(key, { value, host: hostFor(key, settingAt) || undefined });
   });
 }
 
 /** Adds a rule, or replaces the one with this name. */
 export function ruleChange(name: string, rule: object): Change {
-  return { key: `setting/rules.${name}`, value: { value: rule } };
+  return settingsTable.change(`rules.${name}`, { value: rule });
+}
+
+/** Deletes a setting or a rule. The first rule exists without a row, so it is set to null. */
+export function settingRemoval(key: string): Change {
+  return settingsTable.change(key, key === FIRST_RULE_KEY ? { value: null } : undefined);
 }
 
 function merged(old: unknown, given: unknown): unknown {

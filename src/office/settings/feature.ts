@@ -11,8 +11,9 @@ import { orRefuse } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import { settingsOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
+import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
 import { SharedSettings } from "./shared-settings.ts";
-import { SETTINGS_TABLES } from "./tables.ts";
+import { SETTINGS_TABLES, settingsTable } from "./tables.ts";
 
 export const settingsFeature: Feature<SharedSettings> = {
   tag: "Office settings",
@@ -20,6 +21,11 @@ export const settingsFeature: Feature<SharedSettings> = {
   schemas,
   operations: settingsOperations,
   checkChanges: (changes, settings) => orRefuse(settings.check(changes)),
+  defaultsOf(entryKey, settings) {
+    const rule =
+      settingsTable.keyOf(entryKey) === FIRST_RULE_KEY && settings.stored(FIRST_RULE_KEY);
+    return rule ? { value: rule } : undefined;
+  },
   create(context) {
     const settings = context.run(new SharedSettings(context));
     settings.subscribe(() => context.use(nodesFeature).publisher.pollSoon());

@@ -1,13 +1,5 @@
 import * as v from "valibot";
-import { described, list, time } from "#feature/fields";
-
-const lostValue = v.object({
-  key: v.string(),
-  value: described(v.unknown(), "The value, or null for the default."),
-  who: v.string(),
-  at: time,
-  winner: described(v.string(), "Who made the change that took effect, and on which Pi."),
-});
+import { described, list } from "#feature/fields";
 
 export const settingsSchema = v.object({
   values: described(
@@ -19,10 +11,6 @@ export const settingsSchema = v.object({
   refused: described(
     list(v.object({ key: v.string(), reason: v.string() })),
     "Stored settings that this Pi has rejected and doesn't apply.",
-  ),
-  lost: described(
-    list(lostValue),
-    "Changes that were overridden by another change made at the same time.",
   ),
   default_time_zone: described(
     v.string(),

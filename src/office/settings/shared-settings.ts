@@ -44,6 +44,11 @@ export class SharedSettings implements Service {
     return currentSettings(this.context.replica).settings;
   }
 
+  /** Returns the value of a key as it was written, or undefined if the key isn't set. */
+  stored(key: string): unknown {
+    return currentSettings(this.context.replica).stored.get(key)?.value;
+  }
+
   /** Refuses with 422 the changes after which a key would not apply. */
   check(changes: readonly Change[]): Result<void, WriteRefusal> {
     const written = settingsTable.writtenBy(changes);

@@ -25,6 +25,9 @@ export const settingsTable = lwwMap({
   isPrivate: canBeSecret,
   lists: ["rooms", "nodes", "subnets"],
   log: "with value",
+  hasFields: (key) => key.startsWith("rules."),
+  // The first rule exists without a row, so deleting it stores null.
+  isDeletion: ({ value }) => value === null,
   example: { key: "presence.away_after", value: { value: "10min" } },
 });
 

@@ -6,6 +6,8 @@ import { mappingOf, type Values, valueAt, withValue } from "#base/settings/value
 import { SECOND_MS } from "#base/time/time";
 import { keysAsWritten, RENAMED_KEYS, renameOldKeys } from "#config/renamed-keys";
 import { Refused } from "#feature/operation";
+import { changedFields } from "#mesh/protocol/crdt/remove-wins-map";
+import type { ImportedChange } from "#office/office-file/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 /** "watercooler settings export" of version 0.4.0 printed this file. Don't edit it. */
@@ -60,7 +62,7 @@ async function newOffice(context: TestContext) {
   await office.run(5 * SECOND_MS);
 
   const importing = (file: object, query = "") =>
-    lab.call<{ changes: object[] }>(`PUT /v1/office-file${query}`, structuredClone(file));
+    lab.call<{ changes: ImportedChange[] }>(`PUT /v1/office-file${query}`, structuredClone(file));
   const exported = (pi = lab) => pi.call<Values>("GET /v1/office-file");
   return { office, lab, hall, importing, exported };
 }
@@ -173,4 +175,43 @@ test("pruning removes what a section lacks, but never starts a thermostat", asyn
   assert.deepEqual(valueAt(rooms, ["lab"]), { thermostat: { mode: "off" } });
   assert.equal(mappingOf(rooms)["meeting-room"], undefined);
   assert.deepEqual(devices, WITH_NEW_KEYS.devices);
+});
+
+test("a file with any one field of an export changes nothing else", async (context) => {
+  const { importing, exported } = await newOffice(context);
+  await importing(WITH_SECRETS);
+  const whole = await exported();
+
+  for (const path of changedFields({}, whole)) {
+    const file = withValue({}, path, valueAt(whole, path));
+    assert.deepEqual(await importing(file), UNCHANGED, path.join("."));
+  }
+});
+
+test("a preview shows old and new values without secrets, and null clears a field", async (context) => {
+  const { importing } = await newOffice(context);
+  await importing(WITH_SECRETS);
+  await importing({
+    presence: { away_after: "7min" },
+    rooms: { lab: { floor: "1", thermostat: { comfort: 20 } } },
+    devices: { heater: { max_run_time: "30min" } },
+  });
+
+  const { changes } = await importing({
+    presence: { away_after: null },
+    mqtt: { password: "new-hush" },
+    rooms: { lab: { floor: 2, thermostat: { comfort: null } } },
+    devices: { heater: { max_run_time: null, password: "new-hush" } },
+  });
+  const rows = changes.flatMap(({ key, fields }) =>
+    fields.map(({ field, before, after }) => [key, field, before, after]),
+  );
+  assert.deepEqual(rows.sort(), [
+    ["device-password/heater", "", null, "(set)"],
+    ["device/heater", "max_run_time", "30min", null],
+    ["room/lab", "floor", "1", "2"],
+    ["setting/mqtt.password", "", "(set)", "(set)"],
+    ["setting/presence.away_after", "", "7min", null],
+    ["thermostat/lab/comfort", "", 20, null],
+  ]);
 });

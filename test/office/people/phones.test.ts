@@ -71,14 +71,14 @@ test("all Pis agree on a device's owner in any order of messages, and forget a d
   );
 });
 
-test("a registration stays if it was made while another half of the office removed the old one", () => {
+test("removing a registration wins over renewing it on the other side of a partition", () => {
   const [a, b] = three();
   visit(a, "ana");
   meet([a, b], 1);
   visit(b, undefined, 2);
   visit(a, "ana", 2);
   meet([a, b], 3);
-  assert.deepEqual([owner(a), owner(b)], ["ana", "ana"]);
+  assert.deepEqual([owner(a), owner(b)], [undefined, undefined]);
 });
 
 test("a name leaves all Pis while the Pi that wrote it is off, and that one can't bring it back", () => {

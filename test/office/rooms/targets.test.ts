@@ -38,14 +38,14 @@ test("after a partitioned mesh is one again, the later target wins, and the othe
   assert.deepEqual(shown(b), shown(a));
 });
 
-test("a target wins over a concurrent deletion, and the conflict is shown", () => {
+test("clearing a target wins over a concurrent change, and the conflict is shown", () => {
   const [a, b] = three() as [Site, Site, Site];
   set(a, 18, 0);
   meet([a, b], 1);
-  set(a, 19, 2);
-  set(b, undefined, 5);
+  set(b, undefined, 2);
+  set(a, 19, 5);
   meet([a, b], 6);
-  assert.deepEqual(shown(b), [19, "a", [null]]);
+  assert.deepEqual(shown(b), [null, "b", [19]]);
   set(b, undefined, 7);
   meet([a, b], 8);
   assert.deepEqual(shown(a), [null, "b", []]);

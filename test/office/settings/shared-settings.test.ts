@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { textsIn } from "#base/language/translate";
 import { fault } from "#base/problems/fault";
-import { mappingOf, patchBetween, type Values } from "#base/settings/values";
+import { patchBetween, type Values } from "#base/settings/values";
 import { settingsFeature } from "#office/settings/feature";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { settingsDocument } from "#office/settings/view";
@@ -34,7 +34,6 @@ test("changes of different keys on both sides of a partition all apply", () => {
     occupancy: { half_life: "1min", reset: "05:00" },
     presence: { away_after: "5min" },
   });
-  assert.deepEqual(lab.view().lost, []);
   assert.equal(lab.settings.now.presence.awayAfterMs, 5 * MINUTE_MS);
   assert.equal(lab.settings.now, lab.settings.now, "the same object until something changes");
 });
@@ -59,20 +58,6 @@ test("a new office has advice for stuffy air, which can be changed and removed l
 
 test("a patch that removes the last rule leaves a rule that came meanwhile", () => {
   assert.deepEqual(patchBetween({ rules: { mine: AIR } }, {}), { rules: { mine: null } });
-});
-
-test("of two changes of one key one applies, and the other one can be taken", () => {
-  const [lab, hall] = twoPis();
-  lab.set({ history: { hours: "5y" } });
-  hall.set({ history: { hours: "9y" } });
-  meet([lab, hall], 1);
-  const { values } = lab.view();
-  const [lost = assert.fail("no change is lost")] = lab.view().lost;
-  assert.deepEqual([mappingOf(values.history).hours, lost.value].sort(), ["5y", "9y"]);
-  hall.set({ history: { hours: lost.value } });
-  meet([lab, hall], 2);
-  assert.deepEqual(lab.view().values, { rules: { stuffy }, history: { hours: lost.value } });
-  assert.deepEqual(lab.view().lost, []);
 });
 
 test("with rules for 200 rooms, a change writes only its own rule", () => {

@@ -4,11 +4,10 @@ import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import { ok } from "#base/result";
 import { isMapping, mappingOf, SECRET_NAME, type Values } from "#base/settings/values";
-import { type ConfigMistake, parseFile, removeEmptyKeys, type YamlFile } from "#config/check";
+import { type ConfigMistake, EMPTY_KEY, parseFile, type YamlFile } from "#config/check";
 import { readFile } from "#config/load";
-import { officeFileSchema } from "#config/office-schema";
 import { keysAsWritten } from "#config/renamed-keys";
-import { importResultSchema } from "#office/office-file/schemas";
+import { type ImportedChange, importResultSchema } from "#office/office-file/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 
@@ -38,10 +37,17 @@ export async function importOffice(
   });
 
   const result = cli.api.checked(PATH, answer, importResultSchema);
-  const lines = result.changes.map(
-    ({ action, key }) => `${dryRun ? "would " : ""}${action} ${key}\n`,
-  );
+  const lines = result.changes.flatMap(({ action, key, fields }) => [
+    `${dryRun ? "would " : ""}${action} ${key}\n`,
+    ...fields.map(describeField),
+  ]);
   cli.report(result, lines.join("") || "There is nothing to change.\n");
+}
+
+function describeField({ field, before, after }: ImportedChange["fields"][number]): string {
+  const show = (value: unknown) => (value === null ? "(not set)" : JSON.stringify(value));
+  const label = field === "" ? "" : `${field}: `;
+  return `  ${label}${show(before)} -> ${show(after)}\n`;
 }
 
 /** Turns a Pi's refusal of a file into an error that names its lines. Other errors stay. */
@@ -77,9 +83,27 @@ export async function readOfficeFile(
     problems.push({ keys: [], message: "The file must contain settings as YAML keys and values." });
   if (problems.length > 0) throw fileError(file, problems);
 
-  const empty = file.explain(removeEmptyKeys(officeFileSchema, values));
+  const empty = file.explain(removeBlankKeys(file, values));
   for (const line of [...file.warnings, ...empty]) cli.stderr(`warning: ${line}\n`);
   return { ...file, values: mappingOf(values) };
+}
+
+/**
+ * Removes the keys that were left without a value, and returns a warning for each, except for empty
+ * sections. YAML reads such a key as null, which would clear a setting by accident.
+ */
+function removeBlankKeys(file: YamlFile, value: unknown, path: unknown[] = []): ConfigMistake[] {
+  if (Array.isArray(value)) {
+    return value.flatMap((item, at) => removeBlankKeys(file, item, [...path, at]));
+  }
+
+  return Object.entries(mappingOf(value)).flatMap(([name, inner]) => {
+    const keys = [...path, name];
+    if (inner !== null || file.isExplicitNull(keys)) return removeBlankKeys(file, inner, keys);
+
+    Reflect.deleteProperty(mappingOf(value), name);
+    return path.length === 0 ? [] : { keys, message: EMPTY_KEY };
+  });
 }
 
 function fileError(file: YamlFile, problems: readonly ConfigMistake[]): ExitError {

@@ -22,6 +22,7 @@ import { itemNoun } from "#office/settings/shared/item-id";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { named } from "../devices/named.ts";
+import { reviewConflicts } from "./conflicts.ts";
 import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
 
 export const commands = {
@@ -55,6 +56,10 @@ export const commands = {
         "also remove anything that the file doesn't list (only in sections that the file contains)",
       )
       .action(run(importOffice));
+    action("conflicts", "list the changes that lost to another change made at the same time")
+      .option("--restore <id>", "apply the change that lost")
+      .option("--dismiss <id>", "keep the value that is in effect")
+      .action(run(reviewConflicts));
   },
 } satisfies CommandFile;
 
@@ -156,19 +161,12 @@ function yamlOf(values: unknown): string {
   return stringify(values, { lineWidth: 0 });
 }
 
-function describe({ values, refused, lost, is_complete }: SettingsDocument): string {
+function describe({ values, refused, is_complete }: SettingsDocument): string {
   const lines = [yamlOf(values).trimEnd()];
   if (!is_complete)
     lines.push(
       "# The chat, mqtt, notifications and influx settings are only shown to administrators.",
     );
-  for (const { key, value, who } of lost) {
-    const text = JSON.stringify(value).replaceAll("'", "'\\''");
-    lines.push(
-      `${who} changed ${key} at the same time, and their change was not applied.`,
-      `To apply their change, run: watercooler settings set ${key} '${text}'`,
-    );
-  }
   for (const { key, reason } of refused) {
     lines.push(
       `Not applied: ${reason}`,

@@ -7,12 +7,16 @@ import { keyOfNodeId, type NodeId } from "#base/id";
 import { compareStamps, type Stamp } from "#base/time/hlc";
 import { compareTexts, type Order } from "./lattice.ts";
 
-/** A value of a last-writer-wins register. */
-export interface Versioned<T> {
+/** The identity of a write to a key. */
+export interface WriteId {
   /** One more than the highest version that the writer had seen. Versions start at 1. */
   readonly version: number;
   readonly stamp: Stamp;
   readonly origin: NodeId;
+}
+
+/** A value of a last-writer-wins register. */
+export interface Versioned<T> extends WriteId {
   readonly value: T;
 }
 
@@ -94,8 +98,13 @@ export function unreplaced<W extends Replacing<unknown>>(writes: readonly W[]): 
 }
 
 /** Checks whether both arguments are the same write, or copies of the same write. */
-export function isSameWrite(left: Versioned<unknown>, right: Versioned<unknown>): boolean {
+export function isSameWrite(left: WriteId, right: WriteId): boolean {
   return left.origin === right.origin && isExactly({ ...left.stamp, version: left.version }, right);
+}
+
+/** Checks whether `later` had seen this version of an origin's writes, or a higher version. */
+export function hasSeenVersion(later: Replacing<unknown>, { origin, version }: WriteId): boolean {
+  return version <= later.below || seenOf(later, origin).some((seen) => seen.version >= version);
 }
 
 function hasSeen(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {

@@ -88,6 +88,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
   restart: ({ first, deleted }, words) =>
     words.say(deleted ? "restart-removed" : "restart", { pi: words.pi(first) }),
   "removed-reporter": ({ now }, words) => words.say("reporter-removed", { name: textOf(now.name) }),
+  "dismissed-conflict": (_, words) => words.say("conflict-settled"),
   "last-history": () => [],
   "join-code": ({ deleted, now: { uses } }, words) =>
     words.say(deleted ? "code-deleted" : "code-created", {

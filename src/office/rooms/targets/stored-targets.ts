@@ -24,28 +24,23 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
     const { room, kind } = row.key;
     const shown = (stored: number | null = null) =>
       stored !== null && isBooleanKind(kind) ? stored !== 0 : stored;
-    // A value wins over clearing at the same time, so that no target disappears unnoticed.
-    const writes = [row, ...row.concurrent];
-    const winner = writes.find(({ value }) => typeof value?.value === "number") ?? row;
     return {
       room,
       kind,
       unit: unitOf(kind),
-      value: shown(winner.value?.value),
-      by: nodeName(replica, winner.by),
-      ...writerOf(replica, winner),
-      visitor: !isAuthenticated(winner.author),
+      value: shown(row.value.value),
+      by: nodeName(replica, row.by),
+      ...writerOf(replica, row),
+      visitor: !isAuthenticated(row.author),
       comfort: false,
-      preset: winner.value?.preset,
-      undo: shown(winner.value?.before),
-      at: instant(winner.wallMs),
-      concurrent: writes
-        .filter((other) => other !== winner)
-        .map((other) => ({
-          value: shown(other.value?.value),
-          by: nodeName(replica, other.by),
-          at: instant(other.wallMs),
-        })),
+      preset: row.value.preset,
+      undo: shown(row.value.before),
+      at: instant(row.wallMs),
+      concurrent: row.concurrent.map((other) => ({
+        value: shown(other.value?.value),
+        by: nodeName(replica, other.by),
+        at: instant(other.wallMs),
+      })),
     };
   }),
 );

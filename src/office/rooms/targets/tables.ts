@@ -13,20 +13,23 @@ const SCHEMAS = {
   hours: writtenHours,
 };
 type Field = keyof typeof SCHEMAS;
+export const THERMOSTAT_FIELDS = Object.keys(SCHEMAS) as readonly Field[];
+export type ThermostatValue = ThermostatMode | number | WrittenHours;
 type FieldKey = { readonly room: string; readonly field: Field };
 
 /**
  * The mode, the comfort temperatures in °C and the working hours of a room. People who may set its
  * target may set all but the hours. A target for today is in `targetTable`.
  */
-export const thermostatTable = lwwMap<FieldKey, ThermostatMode | number | WrittenHours>({
+export const thermostatTable = lwwMap<FieldKey, ThermostatValue>({
   name: "thermostat",
   key: keyOfParts<FieldKey>({
     room: nameKey,
-    field: wordKey<Field>(["mode", "comfort", "comfort_cooling", "hours"]),
+    field: wordKey(THERMOSTAT_FIELDS),
   }),
   schema: ({ field }) => SCHEMAS[field],
   log: "with value",
+  hasFields: ({ field }) => field === "hours",
   example: { key: { room: "lab", field: "mode" }, value: "heat" },
   lists: ["thermostats", "rooms"],
 });

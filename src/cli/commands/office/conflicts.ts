@@ -1,0 +1,55 @@
+import * as v from "valibot";
+import { EXIT, ExitError } from "#base/exit";
+import { type ConflictDocument, conflictSchema } from "#office/conflicts/schemas";
+import type { Cli } from "../../cli.ts";
+import { localTime } from "../../format.ts";
+
+const PATH = "/v1/conflicts";
+
+/** Lists the changes that lost to a concurrent change, or settles the conflict with a given ID. */
+export function reviewConflicts(
+  cli: Cli,
+  ids: { readonly restore?: string; readonly dismiss?: string },
+): Promise<void> {
+  if (ids.restore !== undefined && ids.dismiss !== undefined) {
+    throw new ExitError(EXIT.usage, "Use either --restore or --dismiss, not both.");
+  }
+
+  if (ids.restore !== undefined) return restore(cli, ids.restore);
+  if (ids.dismiss !== undefined) return dismiss(cli, ids.dismiss);
+  return list(cli);
+}
+
+async function list(cli: Cli): Promise<void> {
+  const conflicts = await cli.api.get(PATH, v.array(conflictSchema));
+  cli.report(conflicts, conflicts.map(describe).join("\n") || "There are no conflicts.\n");
+}
+
+async function restore(cli: Cli, id: string): Promise<void> {
+  await cli.api.send("POST", `${PATH}/${encodeURIComponent(id)}/restore`);
+  cli.report({ id }, "The change is now in effect.\n");
+}
+
+async function dismiss(cli: Cli, id: string): Promise<void> {
+  await cli.api.send("DELETE", `${PATH}/${encodeURIComponent(id)}`);
+  cli.report({ id }, "Dismissed the conflict. The current value stays in effect.\n");
+}
+
+function describe(conflict: ConflictDocument): string {
+  const { id, key, name, field, kept, lost } = conflict;
+  const subject = name === "" ? key : `${name} (${key})`;
+  const show = (value: unknown) =>
+    conflict.is_private ? "a private value" : (JSON.stringify(value) ?? "no value");
+  const current = conflict.is_deleted ? "deleted" : show(kept.value);
+
+  const lines = [
+    field === "" ? subject : `${subject}: ${field}`,
+    `  In effect:   ${current}, by ${kept.by} at ${localTime(kept.at)}`,
+    `  Not applied: ${show(lost.value)}, by ${lost.by} at ${localTime(lost.at)}`,
+    `  To keep it as it is, run: watercooler settings conflicts --dismiss ${id}`,
+  ];
+  if (conflict.can_restore) {
+    lines.push(`  To apply the other change, run: watercooler settings conflicts --restore ${id}`);
+  }
+  return `${lines.join("\n")}\n`;
+}

@@ -1,0 +1,18 @@
+import { optionalText } from "#base/language/optional-text";
+import { roomName } from "../texts/format.ts";
+import type { SettingsTexts } from "./settings-texts.ts";
+
+/** Formats any stored value without its schema. `key` names the setting, as in `mqtt.url`. */
+export function valueText(key: string, value: unknown, texts: SettingsTexts): string {
+  if (typeof value === "boolean") return value ? texts.t("yes") : texts.t("no");
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    return texts.value({}, key, value).replace(/^([\d.]+)([a-z]+)$/, "$1\u00a0$2");
+  }
+
+  const parts = Object.entries(value).map(([name, inner]) => {
+    const text = name === "room" ? roomName(`${inner}`) : valueText(`${key}.${name}`, inner, texts);
+    const title = optionalText(texts.t, "words", name) ?? texts.field(`${key}.${name}`, "").title;
+    return `${title}: ${text}`;
+  });
+  return parts.join(" · ");
+}

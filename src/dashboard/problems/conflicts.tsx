@@ -1,0 +1,103 @@
+// Shows administrators the changes that lost to a concurrent change, and lets them choose.
+
+import { optionalText } from "#base/language/optional-text";
+import { SECOND_MS } from "#base/time/time";
+import type { ConflictDocument } from "#office/conflicts/schemas";
+import { send } from "../connection/requests.ts";
+import { usePolled } from "../connection/use-polled.ts";
+import { Form } from "../forms/forms.tsx";
+import { settingsTexts } from "../forms/settings-texts.ts";
+import { valueText } from "../forms/value-text.ts";
+import { roomName } from "../texts/format.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import "./conflicts.css";
+
+const PATH = "/v1/conflicts";
+const POLL_MS = 5 * SECOND_MS;
+
+export function ConflictList() {
+  const t = useTexts("conflicts");
+  const [conflicts] = usePolled<ConflictDocument[]>(PATH, POLL_MS, []);
+  if (conflicts.length === 0) return null;
+
+  return (
+    <section class="lost-changes" aria-label={t("title")}>
+      <h3>{t("title")}</h3>
+      {conflicts.map((conflict) => (
+        <ConflictPanel key={conflict.id} conflict={conflict} />
+      ))}
+    </section>
+  );
+}
+
+function ConflictPanel({ conflict }: { readonly conflict: ConflictDocument }) {
+  const locale = useLocale();
+  const t = useTexts("conflicts");
+  const title = useTitle(conflict);
+  const path = `${PATH}/${conflict.id}`;
+
+  const describeValue = (side: "kept" | "lost") => {
+    const { value } = conflict[side];
+    if (side === "kept" && conflict.is_deleted) return t("deleted");
+    if (conflict.is_private) return t("private");
+    if (value === undefined) return t("cleared");
+    if (conflict.field === "room") return roomName(String(value));
+    return valueText(settingOf(conflict), value, settingsTexts(locale));
+  };
+  const showSide = (side: "kept" | "lost") => (
+    <p>
+      <span class="muted">{t(side)}</span>
+      <b>{describeValue(side)}</b>
+      <small class="muted">
+        {conflict[side].by}, {locale.format.dateTime(conflict[side].at)}
+      </small>
+    </p>
+  );
+
+  return (
+    <article class="panel" aria-label={title}>
+      <h4>{title}</h4>
+      <div>
+        {showSide("kept")}
+        <Form isMinor button={t("dismiss")} submit={() => send("DELETE", path)} />
+      </div>
+      <div>
+        {showSide("lost")}
+        {conflict.can_restore && (
+          <Form isMinor button={t("restore")} submit={() => send("POST", `${path}/restore`)} />
+        )}
+      </div>
+    </article>
+  );
+}
+
+/** Names the thing and its field with the labels of the forms, as in "Heater: Maximum run time". */
+function useTitle(conflict: ConflictDocument): string {
+  const t = useTexts("conflicts");
+  const tAddDevice = useTexts("add-device");
+  const { names, word } = settingsTexts(useLocale());
+  const [table = "", , part = ""] = conflict.key.split("/");
+  const setting = settingOf(conflict);
+  if (table === "setting") return names.fullTitle(setting);
+
+  const path = [table === "thermostat" ? part : "", ...conflict.field.split(".")];
+  const [field, ...inner] = path.filter(Boolean);
+  if (field === undefined) {
+    return [conflict.name, optionalText(t, "items", table)].filter(Boolean).join(": ");
+  }
+
+  const label =
+    optionalText(t, "fields", field) ??
+    optionalText(tAddDevice, `fields.${field}`, "title") ??
+    names.title(setting);
+  return `${conflict.name}: ${[label, ...inner.map(word)].join(", ")}`;
+}
+
+/** Returns the setting whose label and unit fit the conflict's values, such as `thermostat.eco`. */
+function settingOf({ key, field }: ConflictDocument): string {
+  const [table, id, part] = key.split("/");
+  if (table === "target" && part === "temperature") return "thermostat.comfort";
+
+  const start = table === "setting" ? [id] : [table, part];
+  return [...start, field].filter(Boolean).join(".");
+}

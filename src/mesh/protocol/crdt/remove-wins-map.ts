@@ -1,0 +1,222 @@
+// The merge rule for everything that people edit. Each row of an LWW map is a remove-wins map of
+// last-writer-wins registers, with one register for each field:
+//
+// 1. Concurrent changes to different fields both apply.
+// 2. A deletion wins over a concurrent change. Otherwise, the later change to a field wins.
+// 3. A change that loses is remembered until someone changes its field again.
+//
+// A Pi stores one write for each row. The write holds the whole value, together with the edits that
+// led to it. An edit has been replaced if another write has seen it and no longer lists it. This is
+// the join of causal CRDTs in Almeida, Shoker and Baquero, "Delta state replicated data types"
+// (JPDC 111, 2018), in which an edit's identity is called its dot.
+
+import { isMapping, isSameJson, type Values, valueAt, withValue } from "#base/settings/values";
+import { compareStamps } from "#base/time/hlc";
+import { compareTexts } from "./lattice.ts";
+import { hasSeenVersion, isSameWrite, type Replacing, type WriteId } from "./versioned-register.ts";
+
+/** Records who made a write. The mesh stores this for display, and never interprets it. */
+export interface Attribution {
+  readonly kind: string;
+  readonly name: string;
+  readonly id?: string | undefined;
+}
+
+/** The identity and the author of a write. */
+export interface Authored extends WriteId {
+  readonly author?: Attribution | undefined;
+}
+
+/** A change that one write made to one field. */
+export interface Edit extends Authored {
+  /**
+   * The names that lead to the field, such as `["offsets", "temperature"]`. The edit with the empty
+   * path is the row's root edit, which created, replaced or deleted the row as a whole.
+   */
+  readonly path: readonly string[];
+  /** Only set if the edit lost to a concurrent edit. It holds the value that the edit had set. */
+  readonly lost?: { readonly value?: unknown } | undefined;
+}
+
+/** A row's JSON value, and the edits that no later edit has replaced. */
+export interface RowState {
+  readonly value: unknown;
+  readonly edits: readonly Edit[];
+}
+
+/** One Pi's state of a row. */
+export interface RowWrite extends RowState, Replacing<unknown> {
+  /** A write beats concurrent writes with a lower priority. Deletions have the highest priority. */
+  readonly priority: number;
+}
+
+/** A value that a write has for a field. Without an edit, no one has changed the field yet. */
+interface Candidate {
+  readonly path: readonly string[];
+  readonly value: unknown;
+  readonly edit: Edit | undefined;
+}
+
+/** Returns the edits of a write that creates, replaces or deletes a whole row. */
+export function editRow({ origin, version, stamp, author }: Authored): readonly Edit[] {
+  return [{ origin, version, stamp, author, path: [] }];
+}
+
+/** Returns the edits of a write that changes some fields of an existing row. */
+export function editFields(before: RowState, value: unknown, write: Authored): readonly Edit[] {
+  const { origin, version, stamp, author } = write;
+  const changed = changedFields(before.value, value);
+  const isReplaced = ({ path }: Edit) => changed.some((field) => isSameJson(field, path));
+
+  return [
+    ...before.edits.filter((edit) => !isReplaced(edit)),
+    ...changed.map((path) => ({ origin, version, stamp, author, path })),
+  ];
+}
+
+/** Returns the paths of the fields that differ between two JSON values. A list is one field. */
+export function changedFields(before: unknown, after: unknown): (readonly string[])[] {
+  return distinctPaths([...fieldsOf(before), ...fieldsOf(after)]).filter(
+    (path) => !isSameJson(fieldAt(before, path), fieldAt(after, path)),
+  );
+}
+
+/**
+ * Sorts concurrent writes so that the winner comes first. The winner decides whether the row
+ * exists, and which of two concurrent creations it is. Writes that tie keep their order.
+ */
+export function rankWrites<W extends RowWrite>(writes: readonly W[]): W[] {
+  const hasCurrentRoot = (write: W) => Number(isCurrent(editAt(write, []), writes));
+  return writes.toSorted(
+    (left, right) =>
+      hasCurrentRoot(right) - hasCurrentRoot(left) ||
+      right.priority - left.priority ||
+      compareEdits(editAt(right, []), editAt(left, [])),
+  );
+}
+
+/**
+ * Merges the writes that edited the same row as `winner`, field by field. Writes with another root
+ * edit are about another thing with the same key, so none of their fields passes to this row.
+ *
+ * @param writes All concurrent writes, including the winner. Their order must be that of
+ *   `rankWrites`.
+ */
+export function mergeWrites(winner: RowWrite, writes: readonly RowWrite[]): RowState {
+  const root = editAt(winner, []);
+  const merging = writes.filter(
+    (write) => write.priority === winner.priority && compareEdits(editAt(write, []), root) === 0,
+  );
+  if (merging.length === 1 || !isMapping(winner.value)) return recordLosses(winner, writes);
+
+  const edited = merging.flatMap(({ edits }) => edits.map(({ path }) => path));
+  const paths = distinctPaths([...fieldsOf(winner.value), ...edited]);
+  const chosen = paths.flatMap((path) => (path.length === 0 ? [] : chooseValue(path, merging)));
+  const applied = chosen.filter((field) => !chosen.some((other) => displaces(other, field)));
+
+  let value: Values = {};
+  for (const field of applied) {
+    if (field.value !== undefined) value = withValue(value, field.path, field.value);
+  }
+
+  const edits = [root, ...applied.map(({ edit }) => edit)].filter((edit) => edit !== undefined);
+  return recordLosses({ value, edits }, writes);
+}
+
+/** Adds the edits of `writes` that are neither replaced nor part of `state`, marked as lost. */
+export function recordLosses(state: RowState, writes: readonly RowWrite[]): RowState {
+  const edits = state.edits.filter(({ lost }) => lost === undefined);
+
+  for (const write of writes) {
+    const open = write.edits.filter(
+      (edit) => isCurrent(edit, writes) && !edits.some((known) => isSameEdit(known, edit)),
+    );
+    // If a whole row has lost, its value already includes the edits of its fields.
+    const hasLostRow = open.some(({ path, lost }) => path.length === 0 && lost === undefined);
+
+    for (const edit of open) {
+      if (hasLostRow && edit.path.length > 0 && edit.lost === undefined) continue;
+
+      const value = valueAt(write.value, edit.path);
+      if (edit.lost === undefined && isSameJson(value, valueAt(state.value, edit.path))) continue;
+      edits.push({ ...edit, lost: edit.lost ?? { value } });
+    }
+  }
+  return { value: state.value, edits };
+}
+
+/** Returns the edit that gave a field its value, or undefined if no one has changed the field. */
+export function editAt({ edits }: RowState, path: readonly string[]): Edit | undefined {
+  return edits.find((edit) => edit.lost === undefined && isSameJson(edit.path, path));
+}
+
+/** Picks the winning value of one field. The result is a list with that one candidate. */
+function chooseValue(path: readonly string[], writes: readonly RowWrite[]): Candidate[] {
+  const candidates = writes.map((write) => ({
+    path,
+    value: fieldAt(write.value, path),
+    edit: editAt(write, path),
+  }));
+
+  const isUnreplaced = ({ edit }: Candidate) => Number(isCurrent(edit, writes));
+  const isRemoval = ({ edit, value }: Candidate) =>
+    Number(edit !== undefined && value === undefined);
+  candidates.sort(
+    (left, right) =>
+      isUnreplaced(right) - isUnreplaced(left) ||
+      isRemoval(right) - isRemoval(left) ||
+      compareEdits(right.edit, left.edit),
+  );
+  return candidates.slice(0, 1);
+}
+
+/** A field can't be a plain value and have inner fields as well, so the later edit wins. */
+function displaces(field: Candidate, other: Candidate): boolean {
+  if (field.value === undefined || other.value === undefined) return false;
+
+  const overlaps = field.path.every((name, at) => name === (other.path[at] ?? name));
+  return overlaps && compareEdits(field.edit, other.edit) > 0;
+}
+
+/** Whether an edit exists, and none of the writes has replaced it. */
+function isCurrent(edit: Edit | undefined, writes: readonly RowWrite[]): boolean {
+  if (edit === undefined) return false;
+  // A Pi that lost its data reuses version numbers, so the others only seem to have seen its write.
+  if (writes.some((write) => isSameWrite(write, edit))) return true;
+
+  return writes.every(
+    (write) => !hasSeenVersion(write, edit) || write.edits.some((own) => isSameEdit(own, edit)),
+  );
+}
+
+function isSameEdit(left: Edit, right: Edit): boolean {
+  return isSameWrite(left, right) && isSameJson(left.path, right.path);
+}
+
+/** Orders edits by their hybrid logical clock timestamps. A missing edit is the earliest. */
+function compareEdits(left: Edit | undefined, right: Edit | undefined): number {
+  if (left === undefined || right === undefined) {
+    return Number(left !== undefined) - Number(right !== undefined);
+  }
+
+  return (
+    compareStamps(left.stamp, right.stamp) ||
+    left.version - right.version ||
+    compareTexts(left.origin, right.origin)
+  );
+}
+
+function fieldsOf(value: unknown, path: readonly string[] = []): (readonly string[])[] {
+  if (!isMapping(value)) return value === undefined ? [] : [path];
+  return Object.entries(value).flatMap(([name, inner]) => fieldsOf(inner, [...path, name]));
+}
+
+/** Returns a field's value. A mapping has no value of its own, because it consists of fields. */
+function fieldAt(value: unknown, path: readonly string[]): unknown {
+  const found = valueAt(value, path);
+  return isMapping(found) ? undefined : found;
+}
+
+function distinctPaths(paths: readonly (readonly string[])[]): (readonly string[])[] {
+  return [...new Map(paths.map((path) => [JSON.stringify(path), path])).values()];
+}

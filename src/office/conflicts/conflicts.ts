@@ -1,0 +1,116 @@
+// Collects the conflicts of all tables that people edit, and builds the changes that settle them.
+
+import { toHex, utf8 } from "#base/bytes/bytes";
+import type { Change } from "#base/change";
+import { isSameJson, mappingOf, withValue } from "#base/settings/values";
+import type { FeatureContext } from "#feature/feature";
+import { instant } from "#feature/fields";
+import { ofTables } from "#mesh/tables/cached";
+import type { Conflict, ConflictingChange } from "#mesh/tables/lww-map";
+import { nodeName } from "../nodes/nodes.ts";
+import { EDITED_TABLES, type EditedTable } from "./edited-tables.ts";
+import type { ConflictDocument } from "./schemas.ts";
+import { dismissalTable } from "./tables.ts";
+
+const ID_BYTES = 6;
+
+export interface OpenConflict extends Conflict<unknown> {
+  /** The same on every Pi. */
+  readonly id: string;
+  readonly entryKey: string;
+  readonly edited: EditedTable;
+}
+
+const SOURCES = [dismissalTable, ...EDITED_TABLES.map(({ table }) => table)];
+
+const openConflicts = ofTables(SOURCES, (replica): readonly OpenConflict[] => {
+  const all = EDITED_TABLES.flatMap((edited) =>
+    edited.table.conflicts(replica).map((conflict) => {
+      const { origin, version, stamp } = conflict.lost;
+      const entryKey = edited.table.entryKey(conflict.key);
+      const identity = JSON.stringify([entryKey, conflict.path, origin, version, stamp.wallMs]);
+      const id = toHex(replica.ports.hash(utf8(identity)).subarray(0, ID_BYTES));
+      return { ...conflict, id, entryKey, edited };
+    }),
+  );
+
+  return all
+    .filter((conflict) => !isAgreement(conflict) && !dismissalTable.get(replica, conflict.id))
+    .sort(
+      (left, right) =>
+        right.lost.stamp.wallMs - left.lost.stamp.wallMs || left.id.localeCompare(right.id),
+    );
+});
+
+/** The running feature `conflicts`. */
+export class Conflicts {
+  constructor(private readonly context: FeatureContext) {}
+
+  /** Returns the conflicts that no one has settled yet, with the newest lost change first. */
+  list(): readonly OpenConflict[] {
+    return openConflicts(this.context.replica);
+  }
+
+  describe(conflict: OpenConflict): ConflictDocument {
+    const { id, key, entryKey, edited, path, lost, kept, isRowDeleted } = conflict;
+    const describeChange = (change: ConflictingChange) => {
+      const value = isPrivate(conflict) ? undefined : pickChoice(conflict, change);
+      const pi = nodeName(this.context.replica, change.origin);
+      return {
+        ...(value !== undefined && { value }),
+        by: change.author === undefined ? pi : `${change.author.name} (${pi})`,
+        at: instant(change.stamp.wallMs),
+      };
+    };
+
+    return {
+      id,
+      key: entryKey,
+      name: edited.nameOf(key, this.context),
+      // The first name only leads from the row to the person's choice.
+      field: path.slice(edited.choiceIn === undefined ? 0 : 1).join("."),
+      lost: describeChange(lost),
+      kept: describeChange(kept),
+      is_deleted: isRowDeleted,
+      is_private: isPrivate(conflict),
+      can_restore: this.restore(conflict) !== undefined,
+    };
+  }
+
+  /** Returns the change that makes a lost edit again, or undefined if that isn't possible. */
+  restore(conflict: OpenConflict): Change | undefined {
+    const { key, path, lost, edited, isRowDeleted } = conflict;
+    const { table } = edited;
+    if (isPrivate(conflict) || edited.isUnrestorable) return undefined;
+    if (path.length === 0) return table.change(key, lost.value);
+    if (isRowDeleted) return undefined;
+
+    const current = mappingOf(table.get(this.context.replica, key));
+    return table.change(key, withValue(current, path, lost.value));
+  }
+
+  /**
+   * Returns the changes that accept the value which is in effect. After an invalid merge, accepting
+   * the row's last conflict saves the row again, which puts its device back into use.
+   */
+  dismiss({ id, key, entryKey, edited: { table } }: OpenConflict): Change[] {
+    const row = table.row(this.context.replica, key);
+    const isLast = !this.list().some((other) => other.entryKey === entryKey && other.id !== id);
+    const confirmation = row?.isMergeInvalid && isLast ? [table.change(key, row.value)] : [];
+    return [...confirmation, dismissalTable.change(id, true)];
+  }
+}
+
+/** Whether both sides made the same choice, although their rows differ. */
+function isAgreement(conflict: OpenConflict): boolean {
+  if (isPrivate(conflict)) return false;
+  return isSameJson(pickChoice(conflict, conflict.lost), pickChoice(conflict, conflict.kept));
+}
+
+function pickChoice({ edited, path }: OpenConflict, { value }: ConflictingChange): unknown {
+  return path.length === 0 && edited.choiceIn ? edited.choiceIn(value) : value;
+}
+
+function isPrivate({ edited, entryKey }: OpenConflict): boolean {
+  return edited.table.isPrivate(entryKey);
+}

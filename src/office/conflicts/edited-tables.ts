@@ -1,0 +1,96 @@
+// Lists the tables that people edit, and says how to present a conflict in each of them. The other
+// LWW maps hold Watercooler's own records, or rows that are only ever added.
+// `test/office/conflicts/every-table.slow.test.ts` makes sure that no table is forgotten.
+
+import { mappingOf } from "#base/settings/values";
+import type { FeatureContext } from "#feature/feature";
+import type { AnyLwwMap, LwwMap } from "#mesh/tables/lww-map";
+import { administratorTable, passwordTable } from "../access/tables.ts";
+import { calendarTable } from "../calendars/tables.ts";
+import { switchTable } from "../control/tables.ts";
+import {
+  passwordTable as devicePasswordTable,
+  deviceTable,
+  successorTable,
+} from "../devices/tables.ts";
+import { labelTable, phoneTable } from "../network/tables.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { piTable } from "../nodes/tables.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { pictureTable, placeTable, roomTable, targetTable } from "../rooms/tables.ts";
+import { thermostatTable } from "../rooms/targets/tables.ts";
+import { settingsTable } from "../settings/tables.ts";
+import { updateTable } from "../updates/tables.ts";
+
+interface Presentation<K> {
+  /** Returns the name of the thing that a row is about. */
+  nameOf(key: K, context: FeatureContext): string;
+  /** Picks what a person chose out of a row that also holds other data. */
+  choiceIn?(row: unknown): unknown;
+  /** The choice soon ends by itself, so a conflict is listed without raising an alert. */
+  readonly isTemporary?: true;
+  /** Storing the lost row again wouldn't repeat the action that it was part of. */
+  readonly isUnrestorable?: true;
+}
+
+export interface EditedTable extends Presentation<unknown> {
+  readonly table: AnyLwwMap;
+}
+
+export const EDITED_TABLES: readonly EditedTable[] = [
+  present(deviceTable, { nameOf: nameDevice }),
+  present(devicePasswordTable, { nameOf: nameDevice }),
+  present(roomTable, { nameOf: nameRoom }),
+  present(placeTable, { nameOf: nameRoom }),
+  present(calendarTable, { nameOf: ({ room }, context) => nameRoom(room, context) }),
+  present(thermostatTable, { nameOf: ({ room }, context) => nameRoom(room, context) }),
+  present(targetTable, {
+    nameOf: ({ room }, context) => nameRoom(room, context),
+    choiceIn: (row) => mappingOf(row).value ?? mappingOf(row).preset,
+    isTemporary: true,
+  }),
+  present(switchTable, {
+    nameOf: ({ actuator }, context) => nameDevice(actuator, context),
+    choiceIn: (row) => mappingOf(row).state,
+    isTemporary: true,
+    isUnrestorable: true,
+  }),
+  present(settingsTable, {
+    nameOf: () => "",
+    choiceIn: (row) => mappingOf(row).value ?? undefined,
+  }),
+  present(piTable, { nameOf: (id, { replica }) => nodeName(replica, id) }),
+  present(successorTable, { nameOf: (id, { replica }) => nodeName(replica, id) }),
+  present(phoneTable, {
+    nameOf: (mac, { replica }) => phoneTable.get(replica, mac)?.person ?? mac,
+  }),
+  present(labelTable, { nameOf: (mac, { replica }) => labelTable.get(replica, mac)?.name ?? mac }),
+  present(administratorTable, { nameOf: nameAdministrator, isUnrestorable: true }),
+  present(passwordTable, { nameOf: nameAdministrator }),
+  present(pictureTable, { nameOf: () => "", isUnrestorable: true }),
+  present(updateTable, {
+    nameOf: () => "",
+    choiceIn: (row) => mappingOf(row).version,
+    isUnrestorable: true,
+  }),
+];
+
+function present<K, V>(table: LwwMap<K, V>, presentation: Presentation<NoInfer<K>>): EditedTable {
+  return { table, ...presentation } as EditedTable;
+}
+
+/** A deleted device still has a name in the write that lost to the deletion. */
+function nameDevice(id: string, { replica }: FeatureContext): string {
+  const settings =
+    deviceTable.get(replica, id) ??
+    deviceTable.writes(replica).find(({ key, value }) => key === id && value)?.value;
+  return settings?.name ?? id;
+}
+
+function nameRoom(room: string, { use }: FeatureContext): string {
+  return use(roomsFeature).nameOf(room);
+}
+
+function nameAdministrator(id: string, { replica }: FeatureContext): string {
+  return administratorTable.get(replica, id)?.name ?? id;
+}

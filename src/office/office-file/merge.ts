@@ -1,0 +1,34 @@
+// Treats an office file as a JSON Merge Patch (RFC 7396), exactly like the body of a PATCH request.
+
+import { isMapping, mappingOf, mergePatch, type Values, valueAt } from "#base/settings/values";
+
+/** The sections whose items are only valid as a whole. Other settings are stored one by one. */
+const ITEM_SECTIONS = ["devices", "rooms", "rules"];
+
+/** No setting is deeper than `rooms.ROOM.thermostat.FIELD`. */
+const DEPTH_MAX = 4;
+
+/**
+ * Completes each device, room and rule in a file with the fields that it has in `current`, which is
+ * an export of the office. Items that the file doesn't mention are not added.
+ */
+export function completeItems(file: Values, current: Values): Values {
+  const sections = ITEM_SECTIONS.filter((section) => isMapping(file[section])).map((section) => {
+    const items = Object.entries(mappingOf(file[section])).map(([id, patch]) => [
+      id,
+      mergePatch(valueAt(current, [section, id]), patch),
+    ]);
+    return [section, Object.fromEntries(items)];
+  });
+  return { ...file, ...Object.fromEntries(sections) };
+}
+
+/** Returns the paths of the keys that a file sets to null. A whole section can't be cleared. */
+export function findClearedKeys(values: Values, path: readonly string[] = []): string[][] {
+  if (path.length === DEPTH_MAX) return [];
+
+  return Object.entries(values).flatMap(([name, value]) => {
+    if (value === null && path.length > 0) return [[...path, name]];
+    return findClearedKeys(mappingOf(value), [...path, name]);
+  });
+}

@@ -1,0 +1,44 @@
+// Describes the changes of an import field by field, without revealing any secrets.
+
+import type { Change } from "#base/change";
+import { parseNodeId } from "#base/id";
+import { mappingOf, valueAt } from "#base/settings/values";
+import type { FeatureContext } from "#feature/feature";
+import { changedFields } from "#mesh/protocol/crdt/remove-wins-map";
+import { findDefaults } from "../access/changes.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { withoutSecret } from "../settings/secrets.ts";
+import { settingsTable } from "../settings/tables.ts";
+import type { ImportedChange } from "./schemas.ts";
+
+/** Compares changes with the office, so call it before they are stored. */
+export function previewChanges(
+  context: FeatureContext,
+  changes: readonly Change[],
+): ImportedChange[] {
+  const { mesh, replica } = context;
+  return changes.flatMap(({ key, value }) => {
+    const table = mesh.tables.lwwMapOf(key);
+    if (table === undefined || table.log === "never") return [];
+
+    const setting = settingsTable.keyOf(key);
+    const unwrap = (row: unknown) => (setting ? (mappingOf(row).value ?? undefined) : row);
+    const show = (field: unknown) => {
+      if (field === undefined) return null;
+      if (setting) return withoutSecret(setting, field);
+      if (table.isPrivate(key)) return "(set)";
+
+      const pi = typeof field === "string" && parseNodeId(field);
+      return pi ? nodeName(replica, pi) : field;
+    };
+
+    const before = unwrap(table.winner(replica, key)?.value ?? findDefaults(context, key));
+    const after = unwrap(value);
+    const fields = changedFields(before, after).map((path) => ({
+      field: path.join("."),
+      before: show(valueAt(before, path)),
+      after: show(valueAt(after, path)),
+    }));
+    return { key, action: after === undefined ? "remove" : "set", fields };
+  });
+}
