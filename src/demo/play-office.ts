@@ -124,13 +124,14 @@ export async function furnish(pi: PlayedPi, office: OfficePlan, outside: string)
 /** A room's part of the office file. `outside` is the URL of the calendars. */
 function roomSettings(room: RoomPlan, outside: string): Values {
   const { key, name, place, isBookable, hasCalendar, actuator } = room;
+  const mode = actuator?.kind === "cooling" ? "cool" : "heat";
   const comfort = actuator?.kind === "cooling" ? "comfort_cooling" : "comfort";
   return {
     ...(name !== nameOfRoomKey(key) && { name }),
     ...(place && { floor: place.floor }),
     ...(!isBookable && { bookable: false }),
     ...(hasCalendar && { calendar: `${outside}/${key}` }),
-    ...(actuator?.comfort && { thermostat: { [comfort]: actuator.comfort } }),
+    ...(actuator?.comfort && { thermostat: { mode, [comfort]: actuator.comfort } }),
   };
 }
 

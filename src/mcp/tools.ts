@@ -205,7 +205,9 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
 
 export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
   set_target: tool({
-    description: "Set a target for a room. A thermostat follows the target until midnight.",
+    description:
+      "Set a target for a room. A thermostat that is on follows the target until midnight. " +
+      "Setting a target doesn't turn a thermostat on.",
     input: v.strictObject({
       room,
       kind,

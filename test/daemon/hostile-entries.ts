@@ -166,6 +166,7 @@ export function hostileEntries(
     rooms: ["", { rooms: [{ room: name(), name: "Lab", floor: "1", building: "A" }] }],
     passages: [`${name()}/${pick(["a", "b"])}`, { ins: 1, outs: 0, run: "a", quietMs: 0 }],
     reset: [name(), { from: [{ origin: id, plus: 1, minus: 0 }] }],
+    "modes-converted": ["", { count: 1 }],
     "early-start": [name(), { untilMs: 1 }],
     bookings: [
       name(),

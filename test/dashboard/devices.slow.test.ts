@@ -197,6 +197,11 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       const thermostat = visitor.getByRole("region", { name: "Thermostat" });
       const tap = (name: string) => thermostat.getByRole("button", { name }).click();
       await waitForText(thermostat, /Target 21\.0°.*Now 12\.0°Off\./);
+      await tap("Raise the target");
+      await waitForText(thermostat, /21\.5°.*Off\..*To use this target, turn the thermostat on/);
+      await tap("More thermostat actions");
+      await tap("Resume schedule");
+      await waitForText(thermostat, /Target 21\.0°/);
       await tap("Turn the thermostat on");
       await waitForText(thermostat.locator(":focus"), /^Using the eco temperature\.$/);
       await waitForText(visitor.locator(".room-week dl"), /^TodayHoliday/);

@@ -99,6 +99,7 @@ test("the API explains a thermostat in English and in °C", async (context) => {
   pi.measure(19);
 
   const { because } = await pi.call<ThermostatDocument>("PATCH /v1/thermostats/lab", {
+    mode: "heat",
     comfort: 21,
   });
 

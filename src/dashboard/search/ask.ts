@@ -130,15 +130,24 @@ async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
   const result = await send<RoomTargetDocument>("PUT", `/v1/targets/${room}/${kind}`, { value });
   if (!result.ok) return errorText(result, t);
   const done = targetText(target, locale);
-  if (result.document.warning !== undefined) return `${done}. ${t("notFollowed")}`;
-  return kind === "temperature" ? withThermostat(done, room, locale) : done;
+
+  if (result.document.warning === undefined) {
+    return kind === "temperature" ? withThermostat(done, room, locale) : done;
+  }
+
+  const isOff = kind === "temperature" && (await fetchThermostat(room))?.mode === "off";
+  return `${done}. ${t(isOff ? "targetWhileOff" : "notFollowed")}`;
+}
+
+async function fetchThermostat(room: string): Promise<ThermostatDocument | undefined> {
+  const thermostats = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
+  return thermostats?.find((thermostat) => thermostat.room === room);
 }
 
 /** Adds what the room's thermostat does now, if it has one. */
 async function withThermostat(done: string, room: string, { format }: Locale) {
-  const degrees = (one: number) => format.quantity("temperature", one);
-  const all = await fetchDocument<ThermostatDocument[]>("/v1/thermostats");
-  const thermostat = all?.find((one) => one.room === room);
+  const degrees = (degC: number) => format.quantity("temperature", degC);
+  const thermostat = await fetchThermostat(room);
   if (thermostat === undefined) return done;
   const { explainThermostat } = await import("#office/thermostats/shared/states");
   const why = explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees });

@@ -36,6 +36,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const isAllowed = may(useUser(), "use", key);
   const last = lastTarget(room);
   const today = typeof last?.value === "number" ? last.value : null;
+  const isTargetUnused = mode === "off" && today !== null;
   const isByPerson = today !== null || state === "today";
   const isFault =
     (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
@@ -100,7 +101,14 @@ export function Thermostat({ office, room, thermostat }: Props) {
           degrees,
         })}
       </p>
-      {next && <p class="muted">{nextChangeText(next, { actuators, room }, locale)}</p>}
+      {isTargetUnused && (
+        <p class="fault" role="status">
+          {t("turnOnForTarget")}
+        </p>
+      )}
+      {next && !isTargetUnused && (
+        <p class="muted">{nextChangeText(next, { actuators, room }, locale)}</p>
+      )}
       {actuators
         .filter((one) => one.desired === null || one.mode !== "automatic")
         .map((one) => (

@@ -175,6 +175,9 @@ export function lwwMap<K, V>(declaration: LwwMapDeclaration<K, V>): LwwMap<K, V>
   return new LwwMap(declaration);
 }
 
+/** The timestamp of the writes of `setFallback`, which is earlier than that of any other write. */
+export const FALLBACK_WALL_MS = 0;
+
 export type AnyLwwMap = LwwMap<unknown, unknown>;
 
 /**
@@ -305,6 +308,17 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const edits = this.listEdits(before, valid.value, write, defaults);
     const encoded = this.encode(entryKey, write, edits);
     return this.write(context, key, encoded, "durable");
+  }
+
+  /**
+   * Stores a value that no person chose, such as one that was converted from an earlier version. It
+   * loses to every concurrent value. The write is batched, so it also takes effect on a full disk.
+   */
+  setFallback(context: WriteContext, key: K, value: V): Result<void, WriteRefusal> {
+    const replaced = replacing(this.validWrites(context.replica, this.entryKey(key)));
+    const stamp = { wallMs: FALLBACK_WALL_MS, counter: 0 };
+    const encoded = writeRecord.encode({ ...replaced, ...stamp, json: JSON.stringify(value) });
+    return this.write(context, key, encoded, "batched");
   }
 
   /** Returns the writes to private keys in all Pis' entries, including replaced writes. */

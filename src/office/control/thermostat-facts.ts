@@ -84,7 +84,7 @@ export function unitInputs(context: FeatureContext, asking: Asking, control: Own
       comfortCooling: thermostats.policyOf(room, "cool")?.comfort,
     },
     minOffTimeMs: isNew ? 0 : minOffTimeMs,
-    unit: { mayHeat, isLeftAlone: isNew && !thermostats.choices.isSetUp(room) },
+    unit: { mayHeat, isLeftAlone: isNew && !thermostats.choices.hasMode(room) },
   };
   return {
     policy,

@@ -9,7 +9,6 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
-import { thermostatsFeature } from "../thermostats/feature.ts";
 
 /** The office file. It has every section, so that an import with `prune` covers all of them. */
 export function exportOffice(context: FeatureContext): Values {
@@ -38,10 +37,6 @@ function exportRooms({ replica, use }: FeatureContext): Values {
   const stored = existing.map(({ key, value }) => [key, value]);
   let rooms: Values = Object.fromEntries([...placed, ...stored]);
 
-  // A target alone switches a thermostat on, and the file has no targets.
-  for (const { room, mode } of use(thermostatsFeature).all()) {
-    if (mode !== "off") rooms = withValue(rooms, [room, "thermostat", "mode"], mode);
-  }
   for (const { key, value } of thermostatTable.rows(replica)) {
     rooms = withValue(rooms, [key.room, "thermostat", key.field], value);
   }

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
+import type { FeatureContext } from "#feature/feature";
 import { optionalField, roomKindParameter, roomParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { operation, orRefuse, Refused } from "#feature/operation";
@@ -12,7 +13,7 @@ import { isFollowed } from "../rooms/room-state.ts";
 import type { RoomTargetDocument } from "../rooms/schemas.ts";
 import { roomTargetSchema, targetBody } from "../rooms/schemas.ts";
 import { targetValue } from "../rooms/shared/target-value.ts";
-import type { Targets } from "../rooms/targets/targets.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { RoomOverview } from "./rooms.ts";
 
 const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
@@ -26,8 +27,7 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
     returns: roomTargetSchema,
     answers: { 404: "The room has no target of this kind." },
     run: ({ params: { room: text, kind }, context }, { rooms }) => {
-      const { targets } = context.use(roomsFeature);
-      return oneTarget(knownRoom(text, rooms), kind, targets, rooms);
+      return oneTarget(knownRoom(text, rooms), kind, context, rooms);
     },
   }),
   operation({
@@ -61,7 +61,7 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
       const before = targets.before(room, kind, author);
       const target = targetChange(room, kind, value, before, targets.get(room, kind)?.value);
       await caller.change([...changes, target]);
-      return oneTarget(room, kind, targets, rooms);
+      return oneTarget(room, kind, context, rooms);
     },
   }),
   operation({
@@ -82,14 +82,23 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
 function oneTarget(
   room: string,
   kind: Kind,
-  targets: Targets,
+  { use }: FeatureContext,
   rooms: RoomOverview,
 ): RoomTargetDocument {
-  const target = targets.get(room, kind);
+  const target = use(roomsFeature).targets.get(room, kind);
   const view = rooms.get(room);
   const title = view?.label ?? view?.name ?? nameOfRoomKey(room);
   if (target === undefined) throw new Refused(404, `${title} has no ${kind} target.`);
   const { preset: _, ...document } = target;
+
+  const thermostat = kind === "temperature" ? use(thermostatsFeature).of(room) : undefined;
+  if (thermostat?.mode === "off") {
+    const warning =
+      `The thermostat in ${title} is off, so it doesn't follow this target. Turn it on from the ` +
+      `room's page, or send {"mode":"${thermostat.modes.at(-1)}"} to ` +
+      `PATCH /v1/thermostats/${room}.`;
+    return { ...document, warning };
+  }
   if (isFollowed(view, kind)) return document;
 
   const missing = kind === "temperature" ? "a heater, an air conditioner or a rule" : "a rule";

@@ -19,6 +19,7 @@ import { leftRoomChanges } from "./room-life.ts";
 import * as schemas from "./schemas.ts";
 import { ROOM_TABLES, roomTable } from "./tables.ts";
 import { thermostatTable } from "./targets/tables.ts";
+import { unusedModeChanges } from "./targets/unused-modes.ts";
 
 export const roomsFeature: Feature<Rooms> = {
   tag: "Rooms and readings",
@@ -31,6 +32,7 @@ export const roomsFeature: Feature<Rooms> = {
     withRoomKeys([...changes, ...waitingRules(changes, rooms)], rooms),
   impliedChanges: (changes, { context }) => [
     ...leftRoomChanges(changes, context.replica),
+    ...unusedModeChanges(changes, context.replica),
     ...confirmationChanges(changes, context),
   ],
   defaultsOf(entryKey, rooms) {

@@ -157,7 +157,10 @@ export const roomTargetSchema = v.object({
   room: v.string(),
   kind,
   ...targetSchema.entries,
-  warning: optionalField(v.string(), "A warning that no thermostat or rule uses this target."),
+  warning: optionalField(
+    v.string(),
+    "A warning that the room's thermostat is off, or that nothing uses this target.",
+  ),
 });
 export type RoomTargetDocument = v.InferOutput<typeof roomTargetSchema>;
 

@@ -1,9 +1,12 @@
-// The tables of earlier versions. Their rows are only read in order to convert and delete them.
+// The tables of earlier versions, whose rows are only read in order to convert and delete them, and
+// the records of conversions that must not be repeated.
 
 import * as v from "valibot";
+import { record, uint } from "#base/bytes/tlv";
 import { type Kind, ROOM_KINDS } from "#base/readings/kind";
-import { keyOfParts, nameKey, wordKey } from "#mesh/tables/keys";
+import { keyOfParts, nameKey, singleKey, wordKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
+import { singleWriterTable } from "#mesh/tables/single-writer-table";
 
 /** Until 0.5.0, this held the key of the only sensor that a room used for one kind of reading. */
 export const chosenSensorTable = lwwMap({
@@ -12,4 +15,11 @@ export const chosenSensorTable = lwwMap({
   schema: v.string(),
   log: "with value",
   example: { key: { room: "lab", kind: "temperature" }, value: "air" },
+});
+
+/** How many thermostat modes of 0.5.0 a Pi has converted. Each Pi writes this only once. */
+export const modesConvertedTable = singleWriterTable({
+  name: "modes-converted",
+  key: singleKey,
+  record: record({ count: uint(1) }),
 });

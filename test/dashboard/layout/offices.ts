@@ -7,6 +7,7 @@ import { labelChange } from "#office/network/changes";
 import { phoneChange } from "#office/people/changes";
 import { reportFeature } from "#office/report/feature";
 import { placeChange, roomChange, targetChange } from "#office/rooms/changes";
+import { modeChange } from "#office/thermostats/changes";
 import { serve } from "../../support/api-harness.ts";
 import { type Bearer, MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { TARGET_RULE } from "../../support/office-changes.ts";
@@ -104,6 +105,7 @@ async function furnish([lab, reception, meeting]: Pis, names: Names): Promise<vo
   const [heater, lamp, thermometer] = names.devices;
   const platform = "simulated_switch";
   await lab.addDevices({ actuators: [{ id: "heater", name: heater, kind: "heating", platform }] });
+  await lab.change([modeChange("lab", "heat")]);
   await reception.addDevices({ actuators: [{ id: "lamp", name: lamp, kind: "light", platform }] });
   await meeting.addDevices({ sensors: [{ id: "air", name: thermometer, platform: "push" }] });
 

@@ -57,6 +57,7 @@ export async function heatedOffice(context: TestContext) {
     await pi.addDevices({ actuators: [shelly, zigbee].map((one) => ({ ...one, ...heater })) });
     pi.measure(20);
     await pi.call(`PUT /v1/targets/${pi.context.config.node.room}/temperature`, { value: 21 });
+    await pi.call(`PATCH /v1/thermostats/${pi.context.config.node.room}`, { mode: "heat" });
   }
 
   await office.run(MINUTE_MS);

@@ -26,6 +26,8 @@ test("answers about a target say until when it lasts, and what the thermostat do
     await ask("target in the lab"),
     pattern`${en("targetNone", { room: "lab" })} ${thermostatSays("off")}`,
   );
+  assert.match(await ask("set the lab to 22"), en("setWhileOff", { slug: "lab", mode: "heat" }));
+  await set({ mode: "heat" });
   assert.match(
     await ask("set the lab to 22"),
     pattern`\n${en("setToday", { slug: "lab", value: 22 })}$`,

@@ -54,8 +54,9 @@ test("people see on every node why a heater is on, and switch it only with permi
     await target("lab", "hours", "mon-sun", "00:00-24:00"),
     /room's hours .*sun 00:00-24/,
   );
+  assert.match(await target("lab", "comfort", "21"), /To turn it on, run: .* mode heat/);
   assert.match(
-    await target("lab", "comfort", "21"),
+    await target("lab", "mode", "heat"),
     /Mode: heat\. Comfort temperature: 21 °C\. Eco temperature: 16 °C/,
   );
   await shown("on", tooCold(19.4));

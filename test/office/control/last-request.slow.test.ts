@@ -7,6 +7,7 @@ import { BY_MQTT } from "#feature/author";
 import type { ActuatorDocument } from "#office/control/schemas";
 import { deviceChange } from "#office/devices/changes";
 import { roomsFeature } from "#office/rooms/feature";
+import { modeChange } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS } from "./plug-office.ts";
@@ -43,8 +44,13 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   };
   const shown = async (pi: MemoryPi = desk) =>
     (await pi.call<ActuatorDocument[]>("GET /v1/actuators"))[0] ?? assert.fail();
+  // A room loses its mode when its last heater moves out.
+  const modes = ["lab", "desk"].map((room) => modeChange(room, "heat"));
   const edit = (changed: object) =>
-    desk.change([deviceChange("heater", { ...settings, pi: lab.host.id, ...changed })]);
+    desk.change([
+      deviceChange("heater", { ...settings, pi: lab.host.id, ...changed }),
+      ...("room" in changed ? modes : []),
+    ]);
   /** A power cut of all Pis, after which their clocks have moved by this much. */
   const cutPower = async (stepMs: Millis, starting = office.pis) => {
     for (const pi of office.pis) pi.kill("powerCut");
@@ -55,6 +61,7 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   };
   const isOn = () => changes().at(-1)?.state === "on";
   setTargets();
+  await lab.change(modes);
   await run(15 * SECOND_MS);
   assert.ok(isOn());
   const off = (forMs = OFF_MS) => desk.switch("lab", "heater", { state: "off", forMs }, ana);

@@ -40,6 +40,7 @@ async function heatedLab(context: TestContext, settings: object) {
   });
   await office.run(10 * SECOND_MS);
   await desk.call("PUT /v1/targets/lab/temperature", { value: 21 });
+  await desk.call("PATCH /v1/thermostats/lab", { mode: "heat" });
 
   /** The actuator on the other Pi, after the room has had this temperature for a while. */
   const shownAfter = async (spanMs: Millis, degC: number) => {

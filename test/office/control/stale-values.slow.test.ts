@@ -20,6 +20,7 @@ async function coldLab(context: TestContext, sensor: object) {
   await lab.addDevices({ actuators: [{ name: "heater", ...heater }] });
   await office.run(3 * SECOND_MS);
   await lab.call("PUT /v1/targets/lab/temperature", { value: 21 });
+  await lab.call("PATCH /v1/thermostats/lab", { mode: "heat" });
   const push = () =>
     desk.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 17.5 });
   const stateAfter = async (spanMs: Millis) => {

@@ -26,6 +26,7 @@ export async function labWithThermometer(context: TestContext, sensor: object, p
   ]);
   await office.run(20 * SECOND_MS);
   await lab.call("PUT /v1/targets/lab/temperature", { value: 21 });
+  await lab.call("PATCH /v1/thermostats/lab", { mode: "heat" });
 
   const nowMs = () => office.world.scheduler.nowMs;
   const heater = () => lab.device("heater");

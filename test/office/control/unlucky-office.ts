@@ -9,6 +9,7 @@ import { Refused } from "#feature/operation";
 import { controlFeature } from "#office/control/feature";
 import { deviceChange } from "#office/devices/changes";
 import { roomsFeature } from "#office/rooms/feature";
+import { modeChange } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { MODELS } from "./plug-office.ts";
 
@@ -69,6 +70,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   await lab.addDevices({ actuators: [relay, ...plugs.map(({ settings }) => settings)] });
   // The rooms stay at 17 °C. With a higher target, limited heaters would seldom run.
   for (const room of ROOMS) lab.use(roomsFeature).targets.set(room, "temperature", 19, BY_MQTT);
+  const modes = ROOMS.map((room) => modeChange(room, "heat"));
+  await lab.change(modes);
   await office.run(20 * SECOND_MS);
 
   const backups = new Map(pis.map((pi) => [pi, pi.host.disk.copy()]));
@@ -175,7 +178,8 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
         room: choose(ROOMS),
         min_run_time: choose(["0s", "1s"]),
       };
-      return pi.change([deviceChange(id, { ...settings, ...changed })]);
+      // A room loses its mode when its last heater moves out.
+      return pi.change([deviceChange(id, { ...settings, ...changed }), ...modes]);
     },
   };
 

@@ -58,7 +58,8 @@ async function heatedByValve(context: TestContext, ...others: readonly object[])
   };
   await office.run(10 * SECOND_MS);
   assert.deepEqual(sent.splice(0), ["heat", "7"], "a new thermostat is off");
-  await set({ comfort: 21 });
+  const { modes } = await lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
+  await set({ mode: modes.at(-1), comfort: 21 });
   const shown = (id = "valve") => lab.call<ActuatorDocument>(`GET /v1/actuators/lab/${id}`);
   const brief = async () => [(await shown()).state, (await shown()).setpoint];
   return { office, lab, valve, sent, change, set, shown, brief };

@@ -3,6 +3,7 @@ import type { TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { deviceChange, removalChanges } from "#office/devices/changes";
 import { historyFeature } from "#office/history/feature";
+import { modeChange } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -22,7 +23,7 @@ export async function changedWeek(context: TestContext, history: object, laterDa
   await old.setOffice({ history });
   await old.change([plug("one", "lab"), plug("two", "den")]);
   for (const room of ["lab", "den"])
-    await old.call(`PATCH /v1/thermostats/${room}`, { comfort: 21 });
+    await old.call(`PATCH /v1/thermostats/${room}`, { mode: "heat", comfort: 21 });
 
   const running = () => office.pis.filter(({ host }) => host.isRunning);
   const setClocks = (atMs: number) => {
@@ -48,7 +49,7 @@ export async function changedWeek(context: TestContext, history: object, laterDa
     () => off.kill("powerCut"),
     () => old.change([plug("one", "den"), plug("two", "lab")]),
     () => old.change([...removalChanges("two"), plug("three", "lab")]),
-    () => old.change([plug("one", "den", "cooling")]),
+    () => old.change([plug("one", "den", "cooling"), modeChange("den", "cool")]),
     () => old.change(removalChanges("three")),
     () => old.change(removalChanges("one")),
   ];

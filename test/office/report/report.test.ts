@@ -286,7 +286,7 @@ test("heating in an empty room counts only while a sensor can tell", async (t) =
   const office = new MemoryOffice(t);
   const heater = "actuators: [{ platform: simulated_switch, name: heater, kind: heating }]";
   const pi = await office.add("lab-pi", "lab", heater);
-  await pi.call("PATCH /v1/thermostats/lab", { comfort: 21 });
+  await pi.call("PATCH /v1/thermostats/lab", { mode: "heat", comfort: 21 });
   pi.measure(12);
   await office.run(3 * MINUTE_MS);
   pi.measure(0, { kind: "motion", sensor: "pir" });

@@ -81,6 +81,8 @@ test("only thermostats and rules with an effect follow a target", async (context
     return (await pi.call<RoomTargetDocument>(path, { value: 22 })).warning;
   };
 
+  assert.match(String(await warningOf("hall")), /in Hall is off.*"heat".*thermostats\/hall/);
+  await pi.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   assert.equal(await warningOf("hall"), undefined);
   assert.match(String(await warningOf("lab")), /Nothing in Lab uses/);
   assert.equal((await lab(pi)).targets.temperature?.value, 22);

@@ -58,6 +58,7 @@ class Site {
 
     const room = encodeURIComponent(`Kitchen, ${this.building}`);
     await this.pi.request("PUT", `/v1/targets/${room}/temperature`, { value: TARGET_C });
+    await this.pi.request("PATCH", `/v1/thermostats/${room}`, { mode: "heat" });
   }
 
   measure(degC: number): void {

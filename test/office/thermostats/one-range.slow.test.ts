@@ -8,6 +8,7 @@ import type { AnswerDocument } from "#office/ask/schemas";
 import { targetChange } from "#office/rooms/changes";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { modeChange } from "#office/thermostats/changes";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { en } from "../ask/answer-patterns.ts";
 import { reportOf } from "../report/ask-report.ts";
@@ -49,7 +50,10 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   pi.measure(scene.degC);
   pi.measure(scene.ppm, { kind: "co2", sensor: "air" });
   if (scene.motion !== undefined) pi.measure(scene.motion, { kind: "motion", sensor: "pir" });
-  if (scene.target) await pi.change([targetChange("lab", "temperature", scene.target, null)]);
+  if (scene.target) {
+    const target = targetChange("lab", "temperature", scene.target, null);
+    await pi.change([target, modeChange("lab", "auto")]);
+  }
   await office.run(130 * SECOND_MS);
 
   const ask = async (question: string) =>

@@ -27,7 +27,12 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
   await desk.setOffice({ office: { time_zone: "UTC" } });
   const set = (update: object, sender?: object) =>
     desk.call<ThermostatDocument>("PATCH /v1/thermostats/lab", update, sender);
-  const target = (value: number) => desk.call("PUT /v1/targets/lab/temperature", { value });
+  /** Sets a target, and turns the thermostat on for all of the room's devices. */
+  const target = async (value: number) => {
+    await desk.call("PUT /v1/targets/lab/temperature", { value });
+    const { modes } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
+    await set({ mode: modes.at(-1) });
+  };
   /** The heater's state and the thermostat's aim, soon after the room had a temperature. */
   const at = async (degC: number) => {
     lab.measure(degC);

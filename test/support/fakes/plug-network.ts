@@ -60,9 +60,9 @@ export class ServedPlug {
     );
   }
 
-  static async start(plug: FakePlug, host = "127.0.0.1"): Promise<ServedPlug> {
+  static async start(plug: FakePlug, host = "127.0.0.1", port = 0): Promise<ServedPlug> {
     const served = new ServedPlug(plug);
-    await new Promise<void>((resolve) => served.server.listen(0, host, resolve));
+    await new Promise<void>((resolve) => served.server.listen(port, host, resolve));
     return served;
   }
 

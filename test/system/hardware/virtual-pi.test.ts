@@ -283,6 +283,8 @@ test("a virtual Pi", { skip }, async (t) => {
 
   await step("a relay follows the target, and falls back after kill -9", async () => {
     await target(28);
+    const turnedOn = await watercooler(pi, "target", ROOM, "mode", "auto");
+    assert.ok(turnedOn.ok, turnedOn.text);
     await relayIs("high");
     await target(25);
     await relayIs("low");

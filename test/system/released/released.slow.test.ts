@@ -1,11 +1,18 @@
 // Never change a saved folder to get this green: real Pis have the same data.
+
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { HOUR_MS } from "#base/time/time";
+import { HOUR_MS, SECOND_MS } from "#base/time/time";
+import type { ActuatorDocument } from "#office/control/schemas";
 import type { HistoryDocument } from "#office/history/schemas";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { folder } from "../../support/cli-harness.ts";
+import { ServedPlug } from "../../support/fakes/plug-network.ts";
+import { FakePlug } from "../../support/fakes/plugs.ts";
+import { until } from "../../support/until.ts";
 import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
 
 /** Git keeps no permissions. */
@@ -39,3 +46,75 @@ for (const version of readdirSync(RELEASES)) {
     assert.doesNotMatch(pi.log, /^\S+ (warn|error)/m);
   });
 }
+
+/** The saved heaters are Shelly plugs on loopback, with consecutive ports from this one. */
+const FIRST_PLUG_PORT = 19_050;
+const HEATED_ROOMS = ["lab", "hall", "den"];
+
+// Version 0.5.0 was killed while it was using this folder, 20 s after `HOUR_START_MS`:
+//
+// - The lab had a target but no mode, and was being heated. It only used the sensor "lab-air".
+// - The hall had a target and the mode "off".
+// - The den had a heater, but neither a target nor a mode.
+// - The attic had a target, but no heater.
+test("a Pi takes over the heaters of 0.5.0, and no relay moves", async (context) => {
+  const data = join(folder(context), "data");
+  copyPrivately(join(RELEASES, "../heating-0.5.0"), data);
+  const pi = await savedPi(data, HOUR_START_MS + 25 * SECOND_MS);
+  context.after(() => pi.end("SIGKILL"));
+  await pi.up();
+
+  const readModes = async () => {
+    const thermostats = await pi.send<ThermostatDocument[]>("GET", "/v1/thermostats");
+    return Object.fromEntries(thermostats.map(({ room, mode }) => [room, mode]));
+  };
+  assert.deepEqual(await readModes(), { lab: "heat", hall: "off", den: "off" });
+
+  // After any restart, a heater needs a new reading. The plugs only answer once we have sent that.
+  assert.equal(await pi.push("rack", 31), 202);
+  for (const room of HEATED_ROOMS) assert.equal(await pi.push(`${room}-air`, 17), 202);
+
+  const plugs = HEATED_ROOMS.map(
+    (_, at) => new FakePlug("shelly-plus", { mac: `A8032A00000${at}` }),
+  );
+  const [labPlug = assert.fail()] = plugs;
+  labPlug.startedMs -= HOUR_MS;
+  labPlug.command("on", 100);
+  const oldTimer = labPlug.timer;
+  for (const [at, plug] of plugs.entries()) {
+    const served = await ServedPlug.start(plug, "127.0.0.1", FIRST_PLUG_PORT + at);
+    context.after(() => served.stop());
+  }
+
+  await until("the Pi has renewed the timer of the lab's plug", () => labPlug.timer !== oldTimer);
+  await until("all heaters follow their thermostats", async () => {
+    const heaters = await pi.send<ActuatorDocument[]>("GET", "/v1/actuators");
+    return heaters.every(({ state, desired, mode }) => state === desired && mode === "automatic");
+  });
+  assert.deepEqual(
+    plugs.map(({ changes }) => changes),
+    [["on"], [], []],
+  );
+
+  const devices = await pi.send<{ id: string }[]>("GET", "/v1/devices");
+  const savedIds = ["rack", ...HEATED_ROOMS.flatMap((room) => [`${room}-air`, `${room}-heater`])];
+  assert.deepEqual(devices.map(({ id }) => id).sort(), savedIds.sort());
+  assert.match(await pi.text("/v1/people"), /"Ana"/);
+
+  const rooms = await pi.send<RoomDocument[]>("GET", "/v1/rooms");
+  const temperatures = rooms.map(({ room, readings }) => [room, readings.temperature?.value]);
+  assert.deepEqual(Object.fromEntries(temperatures), {
+    attic: undefined,
+    den: 17,
+    hall: 17,
+    lab: 17,
+  });
+
+  // The next start converts nothing, although both rooms now have a target and a heater.
+  const heater = { platform: "simulated_switch", name: "Heater", kind: "heating", room: "attic" };
+  await pi.send("PUT", "/v1/devices/attic-heater", heater);
+  await pi.send("PUT", "/v1/targets/den/temperature", { value: 22 });
+  await pi.end("SIGKILL");
+  await pi.up();
+  assert.deepEqual(await readModes(), { lab: "heat", hall: "off", den: "off", attic: "off" });
+});

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { modeChange } from "#office/thermostats/changes";
 import type { UpdatesDocument } from "#office/updates/schemas";
 import { releaseLine } from "#trust/members/shared/install-line";
 import { devicesOf } from "../../support/devices.ts";
@@ -52,6 +53,7 @@ class HeatedRoom {
         actuators: [{ ...heater, ...limits }],
       }),
       ...devicesOf((await selfOf(this.measuring)) ?? assert.fail(), { sensors: [thermometer] }),
+      modeChange(room, "heat"),
     ]);
 
     // A visitor sets the target, once the Pi knows the room.

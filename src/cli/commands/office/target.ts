@@ -145,6 +145,7 @@ export async function setTarget(
     `To make this the comfort temperature, run: watercooler target ${roomArgument} comfort ` +
     `${written}`;
   const lasts = thermostat ? ` until midnight. ${comfort}` : ".";
-  if (stored.warning !== undefined) cli.stderr(`warning: ${stored.warning}\n`);
+  // If a thermostat is off, the note says so, and gives the command that turns it on.
+  if (stored.warning !== undefined && !thermostat) cli.stderr(`warning: ${stored.warning}\n`);
   cli.report(stored, `${shown}${lasts}\n${thermostat?.state === "today" ? "" : note}`);
 }

@@ -119,10 +119,7 @@ export const answerSetTarget: Answering<"set-target"> = (
   const warning = notFollowed(view, phrasing, room, kind);
   if (warning !== undefined) return [line, { text: warning }];
   if (kind !== "temperature" || mode === undefined) return [line];
-  // The first target switches a new thermostat on.
-  const isOff =
-    mode === "off" && view.targets.some((one) => one.room === room && one.kind === kind);
-  return [line, { text: phrasing.text(isOff ? "setWhileOff" : "setToday", slots) }];
+  return [line, { text: phrasing.text(mode === "off" ? "setWhileOff" : "setToday", slots) }];
 };
 
 /** The warning for a target that has no effect. Undefined if something follows it. */

@@ -8,6 +8,7 @@ import { settingsFeature } from "../../settings/feature.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { AnyTargetView, TargetView } from "../views.ts";
 import { type Equipment, equipmentByRoom } from "./equipment.ts";
+import { hasChosenTemperature } from "./stored-targets.ts";
 import { thermostatTable } from "./tables.ts";
 import type { ThermostatChoices } from "./thermostat-choices.ts";
 
@@ -54,7 +55,8 @@ export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets)
     const basis = [stored, rooms, week, day, settings, thermostatTable.rows(replica)];
     if (cached?.basis.every((part, at) => part === basis[at])) return cached.targets;
     const hasComfort = (room: string) =>
-      choices.isSetUp(room) && typeof choices.todayOf(room) !== "number";
+      (choices.hasMode(room) || hasChosenTemperature(replica, room)) &&
+      typeof choices.todayOf(room) !== "number";
     const withComfort = [...rooms].filter(([room]) => hasComfort(room));
     views = new Map(withComfort.map(([room, equipment]) => [room, comfortView(room, equipment)]));
     const hasEnded = ({ room, kind, value }: AnyTargetView) =>

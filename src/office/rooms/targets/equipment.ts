@@ -2,7 +2,13 @@ import type { ThermostatMode } from "#config/shared/thermostat-modes";
 import { isAirConditioner } from "#firmware-bridge/actuators/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
-import { type ActuatorDevice, DEVICE_SOURCES, officeDevices } from "../../devices/devices.ts";
+import { FALLBACK_WALL_MS } from "#mesh/tables/lww-map";
+import {
+  type ActuatorDevice,
+  DEVICE_SOURCES,
+  type Device,
+  officeDevices,
+} from "../../devices/devices.ts";
 import { nodeRoom } from "../../nodes/nodes.ts";
 import { nodeTable } from "../../nodes/tables.ts";
 import { thermostatTable } from "./tables.ts";
@@ -27,7 +33,9 @@ export function roomsOf(replica: Replica, { config, room, pi }: ActuatorDevice):
 export function lastModeChoice(replica: Replica, device: ActuatorDevice) {
   const { kind } = device.config;
   const rooms = kind === "heating" || kind === "cooling" ? roomsOf(replica, device) : [];
-  const rows = rooms.flatMap((room) => thermostatTable.row(replica, { room, field: "mode" }) ?? []);
+  const rows = rooms
+    .flatMap((room) => thermostatTable.row(replica, { room, field: "mode" }) ?? [])
+    .filter(({ wallMs }) => wallMs !== FALLBACK_WALL_MS);
   if (rows.length === 0) return { id: "", isOff: false };
 
   const isOff = rows.length === rooms.length && rows.every(({ value }) => value === "off");
@@ -36,9 +44,17 @@ export function lastModeChoice(replica: Replica, device: ActuatorDevice) {
 }
 
 /** The rooms that have a thermostat. The same map until one may have changed. */
-export const equipmentByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
+export const equipmentByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) =>
+  groupEquipment(replica, officeDevices(replica).values()),
+);
+
+/** Groups the heaters and coolers among these devices by the rooms that they work for. */
+export function groupEquipment(
+  replica: Replica,
+  devices: Iterable<Device>,
+): ReadonlyMap<string, Equipment> {
   const rooms = new Map<string, Record<keyof Equipment, ActuatorDevice[]>>();
-  for (const device of officeDevices(replica).values()) {
+  for (const device of devices) {
     if (device.role !== "actuator") continue;
     const { kind } = device.config;
     if (kind !== "heating" && kind !== "cooling") continue;
@@ -49,13 +65,23 @@ export const equipmentByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica
       if (room !== "") rooms.set(room, equipment);
     }
   }
-  return rooms as ReadonlyMap<string, Equipment>;
-});
+  return rooms;
+}
 
-/** The possible modes. The last one is the default. */
+/** The possible modes. The last one uses all of the devices. */
 export function modesOf({ heating, cooling }: Equipment): readonly ThermostatMode[] {
   if (heating.length === 0) return ["off", "cool"];
   return cooling.length === 0 ? ["off", "heat"] : ["off", "heat", "cool", "auto"];
+}
+
+/**
+ * Returns the mode in which a thermostat works. Only a stored mode turns it on. "Auto" uses all
+ * of the room's devices, and any other mode counts as "off" while the room has no device for it.
+ */
+export function resolveMode(stored: unknown, equipment: Equipment): ThermostatMode {
+  const modes = modesOf(equipment);
+  const wanted = stored === "auto" ? modes.at(-1) : stored;
+  return modes.find((mode) => mode === wanted) ?? "off";
 }
 
 /** The devices that a room's thermostat switches. With a valve of its own, a boiler is not one. */

@@ -10,6 +10,7 @@ import { nodeName } from "../../nodes/nodes.ts";
 import { nodeTable } from "../../nodes/tables.ts";
 import { targetTable } from "../tables.ts";
 import type { AnyTargetView } from "../views.ts";
+import { thermostatTable } from "./tables.ts";
 
 type TargetRow = NonNullable<ReturnType<typeof targetTable.row>>;
 
@@ -49,4 +50,14 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
 export function storedTemperature(replica: Replica, room: string): AnyTargetView | undefined {
   const row = targetTable.row(replica, { room, kind: "temperature" });
   return row && viewsIn(replica)(row);
+}
+
+/** Whether a room has its own comfort temperature, or has ever had a target or a preset. */
+export function hasChosenTemperature(replica: Replica, room: string): boolean {
+  const rows = [
+    thermostatTable.row(replica, { room, field: "comfort" }),
+    thermostatTable.row(replica, { room, field: "comfort_cooling" }),
+    targetTable.row(replica, { room, kind: "temperature" }),
+  ];
+  return rows.some((row) => row !== undefined);
 }

@@ -8,8 +8,7 @@ import type { FeatureContext } from "#feature/feature";
 import type { OfficeTime } from "../../nodes/office-clock.ts";
 import { settingsFeature } from "../../settings/feature.ts";
 import { officeWeek } from "../../settings/week.ts";
-import { targetTable } from "../tables.ts";
-import { type Equipment, equipmentByRoom, modesOf } from "./equipment.ts";
+import { type Equipment, equipmentByRoom, resolveMode } from "./equipment.ts";
 import { storedTemperature } from "./stored-targets.ts";
 import { thermostatTable } from "./tables.ts";
 
@@ -29,11 +28,8 @@ export class ThermostatChoices {
    */
   of(room: string, equipment: Equipment, tried?: ThermostatMode) {
     const { replica, use } = this.context;
-    const modes = modesOf(equipment);
-    const chosen = thermostatTable.get(replica, { room, field: "mode" }) ?? "auto";
-    // A mode whose devices were removed is off, but auto uses what is left.
-    const possible = modes.find((mode) => mode === (chosen === "auto" ? modes.at(-1) : chosen));
-    const mode = tried ?? ((this.isSetUp(room) && possible) || "off");
+    const chosen = thermostatTable.get(replica, { room, field: "mode" });
+    const mode = tried ?? resolveMode(chosen, equipment);
 
     const settings = use(settingsFeature).now.thermostat;
     const own = (field: "comfort" | "comfort_cooling") =>
@@ -77,15 +73,8 @@ export class ThermostatChoices {
     return err({ status: 503, detail });
   }
 
-  /** A new thermostat is off until somebody sets a mode or a temperature. */
-  isSetUp(room: string): boolean {
-    const { replica } = this.context;
-    const rows = [
-      thermostatTable.row(replica, { room, field: "mode" }),
-      thermostatTable.row(replica, { room, field: "comfort" }),
-      thermostatTable.row(replica, { room, field: "comfort_cooling" }),
-      targetTable.row(replica, { room, kind: "temperature" }),
-    ];
-    return rows.some((row) => row !== undefined);
+  /** Whether a mode has been chosen for a room, even if that mode is "off". */
+  hasMode(room: string): boolean {
+    return thermostatTable.get(this.context.replica, { room, field: "mode" }) !== undefined;
   }
 }

@@ -18,6 +18,7 @@ test("the API, the answers and the command line say what will switch a heater", 
   await lab.addDevices({ actuators: [{ ...heater, min_run_time: "0s", min_off_time: "10min" }] });
   await lab.setOffice({ office: { time_zone: "Asia/Kolkata" } });
   await lab.call("PUT /v1/targets/lab/temperature", { value: 21 });
+  await lab.call("PATCH /v1/thermostats/lab", { mode: "heat" });
 
   const nextAt = async (degC: number) => {
     lab.measure(degC);

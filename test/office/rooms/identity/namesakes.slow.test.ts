@@ -236,6 +236,7 @@ test("a thermostat behind a partition is unknown, and not paused", async (contex
   const { office, home, boston } = await twoKitchens(context);
   await boston.call("PUT /v1/devices/heater", HEATER);
   await boston.call("PUT /v1/targets/kitchen-boston/temperature", { value: 22 });
+  await boston.call("PATCH /v1/thermostats/kitchen-boston", { mode: "heat" });
   boston.measure(13, { room: "kitchen-boston" });
   await office.run(10 * SECOND_MS);
   const seenBy = (pi: MemoryPi) =>

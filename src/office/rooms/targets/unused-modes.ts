@@ -1,0 +1,56 @@
+// A thermostat's mode is deleted together with the last device that it controls. Otherwise, the
+// mode would remain where no one can see it, and would start a heater that is added months later.
+
+import type { Change } from "#base/change";
+import { parseDevice } from "#firmware-bridge/catalogue";
+import type { Replica } from "#mesh/protocol/replica/replica";
+import { officeDevices } from "../../devices/devices.ts";
+import { deviceTable } from "../../devices/tables.ts";
+import { piTable } from "../../nodes/tables.ts";
+import { type Equipment, equipmentByRoom, groupEquipment, resolveMode } from "./equipment.ts";
+import { thermostatTable } from "./tables.ts";
+
+/**
+ * Returns the deletions of the modes that these changes leave without a device. The device may have
+ * been deleted, moved or given another use. A mode that the same request sets is stored afterwards.
+ */
+export function unusedModeChanges(changes: readonly Change[], replica: Replica): Change[] {
+  const remaining = predictEquipment(changes, replica);
+
+  return [...equipmentByRoom(replica)].flatMap(([room, before]) => {
+    const key = { room, field: "mode" } as const;
+    const after = remaining.get(room);
+    // We also delete a mode that we don't know of, because another Pi may be setting it right now.
+    if (after === undefined) return thermostatTable.change(key);
+
+    const mode = thermostatTable.get(replica, key);
+    const isUnused = resolveMode(mode, before) !== "off" && resolveMode(mode, after) === "off";
+    return isUnused ? thermostatTable.change(key) : [];
+  });
+}
+
+/** Returns the heaters and coolers that each room will have once these changes are stored. */
+export function predictEquipment(
+  changes: readonly Change[],
+  replica: Replica,
+): ReadonlyMap<string, Equipment> {
+  const written = deviceTable.writtenBy(changes);
+  const piRooms = new Map(piTable.writtenBy(changes).map(({ key, value }) => [key, value?.room]));
+  if (written.length === 0 && piRooms.size === 0) return equipmentByRoom(replica);
+
+  const devices = new Map(officeDevices(replica));
+  for (const { key: id, value: settings } of written) {
+    devices.delete(id);
+    if (settings === undefined) continue;
+
+    const parsed = parseDevice(id, settings);
+    if (parsed.ok) devices.set(id, { ...parsed.value, id, settings, isAdopted: true });
+  }
+
+  // A device that has no room of its own moves with its Pi.
+  const placed = [...devices.values()].map((device) => {
+    const room = device.room ?? piRooms.get(device.pi);
+    return room === undefined ? device : { ...device, room };
+  });
+  return groupEquipment(replica, placed);
+}
