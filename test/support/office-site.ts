@@ -13,7 +13,7 @@ import { Replica } from "#mesh/protocol/replica/replica";
 import { EntryWriter } from "#mesh/protocol/replica/writer";
 import type { WriteContext } from "#mesh/tables/table";
 import { sampleTable } from "#office/devices/tables";
-import { nodeTable } from "#office/nodes/tables";
+import { connectionsTable, nodeTable } from "#office/nodes/tables";
 import { simSign, simTrust } from "../simulator/trust.ts";
 
 const codec = createEntryCodec(new IdentityTable());
@@ -114,6 +114,12 @@ const NOWHERE = { addresses: [], api: [] };
 /** Exchanges all entries between all nodes. */
 export function meet(sites: readonly Site[], nowMs: number): void {
   for (const one of sites) for (const other of sites) one.hear(other, nowMs);
+}
+
+/** Lets a node publish connections to others. A node only uses the readings of nodes it reaches. */
+export function connect(site: Site, ...others: readonly Site[]): void {
+  const active = others.filter((other) => other !== site).map(({ self }) => self);
+  site.write(connectionsTable.name, connectionsTable.encode({ active }), 0);
 }
 
 type Sample = Parameters<typeof sampleTable.encode>[0];

@@ -39,7 +39,7 @@ export function contactWith(
   node: OriginState,
 ): Contact {
   if (reachedNodes(replica, self, nowMs).has(node.origin)) return IN_CONTACT;
-  const lastMs = Math.max(node.lastHeardMs, memoryOf(replica).reachedMs.get(node) ?? -Infinity);
+  const lastMs = Math.max(node.lastHeardMs, reachedOrAssumedMs(replica, node));
   const ageMs = Math.max(0, nowMs - lastMs);
   if (connectionsTable.valueIn(node, ONLY)?.stopped === 1) return { state: "stopped", ageMs };
   return { state: ageMs > OFFLINE_MS ? "offline" : "online", ageMs };
@@ -49,7 +49,37 @@ export function contactWith(
 export function unreachedMs(replica: Replica, self: NodeId, nowMs: Millis, id: NodeId): Millis {
   if (reachedNodes(replica, self, nowMs).has(id)) return 0;
   const node = replica.state(id);
-  return Math.max(0, nowMs - ((node && memoryOf(replica).reachedMs.get(node)) ?? -Infinity));
+  return node === undefined ? Infinity : Math.max(0, nowMs - reachedOrAssumedMs(replica, node));
+}
+
+/**
+ * Whether connections have led this process to a Pi at any time since `sinceMs`.
+ *
+ * This is the only proof that a Pi was running. Its entries prove nothing, because they may have
+ * waited for hours on another Pi or on our own card.
+ */
+export function wasReachedSince(
+  replica: Replica,
+  self: NodeId,
+  nowMs: Millis,
+  { id, sinceMs }: { readonly id: NodeId; readonly sinceMs: Millis },
+): boolean {
+  if (reachedNodes(replica, self, nowMs).has(id)) return true;
+
+  const node = replica.state(id);
+  const reachedMs = node && memoryOf(replica).reachedMs.get(node);
+  return reachedMs !== undefined && reachedMs >= sinceMs;
+}
+
+/**
+ * The Pis whose readings don't count, because nothing proves that they are still running. A running
+ * Pi marks its own readings as stale, but a dead Pi's readings look new when they arrive late.
+ */
+export function unprovenNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
+  const sinceMs = nowMs - SILENT_MS;
+  return unreachedNodes(replica, self, nowMs)
+    .map(({ id }) => id)
+    .filter((id) => !wasReachedSince(replica, self, nowMs, { id, sinceMs }));
 }
 
 /** The contact with each Pi to which no connections lead. Some may still count as online. */
@@ -104,7 +134,12 @@ export function nextAbsenceInMs(replica: Replica, self: NodeId, nowMs: Millis): 
 
 /** Counts a Pi as in contact until `untilMs`, without connections. */
 export function assumeContact(replica: Replica, node: OriginState, untilMs: Millis): void {
-  memoryOf(replica).reachedMs.set(node, untilMs);
+  memoryOf(replica).assumedMs.set(node, untilMs);
+}
+
+function reachedOrAssumedMs(replica: Replica, node: OriginState): Millis {
+  const { reachedMs, assumedMs } = memoryOf(replica);
+  return reachedMs.get(node) ?? assumedMs.get(node) ?? -Infinity;
 }
 
 /** If this Pi reaches at most half of the Pis that should run: how many of the others it does. */
@@ -131,10 +166,16 @@ interface Memory {
   reached: ReadonlySet<NodeId>;
   /** When connections last led to a Pi, monotonic. */
   readonly reachedMs: WeakMap<OriginState, Millis>;
+  /** The times from `assumeContact`. */
+  readonly assumedMs: WeakMap<OriginState, Millis>;
 }
 
 const memoryOf = oncePer(
-  (_: Replica): Memory => ({ reached: new Set(), reachedMs: new WeakMap() }),
+  (_: Replica): Memory => ({
+    reached: new Set(),
+    reachedMs: new WeakMap(),
+    assumedMs: new WeakMap(),
+  }),
 );
 
 /**

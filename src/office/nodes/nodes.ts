@@ -9,7 +9,7 @@ import type { OriginState } from "#mesh/protocol/replica/origin-state";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
-import { absentNodes, type Contact, contactWith, silentNodes } from "./contact.ts";
+import { absentNodes, type Contact, contactWith, silentNodes, unprovenNodes } from "./contact.ts";
 import { distinctName } from "./shared/distinct-name.ts";
 import { connectionsTable, nodeTable } from "./tables.ts";
 
@@ -41,7 +41,8 @@ const NO_ARRIVALS: Arrivals = new Map();
 export interface NamedNode {
   readonly node: OriginState;
   readonly name: string;
-  readonly isSilent: boolean;
+  /** Its readings are stale. See `unprovenNodes`. */
+  readonly isUnproven: boolean;
   /** Other Pis serve its devices in the network. Each silent node is absent too. */
   readonly isAbsent: boolean;
 }
@@ -60,7 +61,15 @@ export function namedNodes(
 ): readonly NamedNode[] {
   const silent = new Set(silentNodes(replica, self, nowMs));
   const absent = new Set(absentNodes(replica, self, nowMs));
-  const basis = [...silent, arrivals, ...absent, statedNames(replica), ...replica.origins()];
+  const unproven = new Set(unprovenNodes(replica, self, nowMs));
+  const basis = [
+    ...silent,
+    arrivals,
+    ...absent,
+    statedNames(replica),
+    ...unproven,
+    ...replica.origins(),
+  ];
   const known = named.get(replica);
   if (known?.basis.length === basis.length && basis.every((one, at) => one === known.basis[at])) {
     return known.nodes;
@@ -68,7 +77,7 @@ export function namedNodes(
   const names = nodeNames(replica, silent, arrivals);
   const nodes = [...replica.origins()].map((node) => {
     const name = names.get(node.origin) ?? "";
-    return { node, name, isSilent: silent.has(node.origin), isAbsent: absent.has(node.origin) };
+    return { node, name, isUnproven: unproven.has(node.origin), isAbsent: absent.has(node.origin) };
   });
   named.set(replica, { basis, nodes });
   return nodes;

@@ -60,7 +60,7 @@ export interface SampleView {
 }
 
 /** The facts about a sample's Pi and device that its readings depend on. */
-interface SampleFacts extends Pick<NamedNode, "name" | "isSilent"> {
+interface SampleFacts extends Pick<NamedNode, "name" | "isUnproven"> {
   readonly device: Device | undefined;
   readonly isShown: boolean;
   /** When its device failed, monotonic. Earlier values are stale. -Infinity if it works. */
@@ -116,7 +116,7 @@ export function sampleView(
 
 function factsOf(
   replica: Replica,
-  { node: { origin }, name, isSilent, isAbsent }: NamedNode,
+  { node: { origin }, name, isUnproven, isAbsent }: NamedNode,
   { sensor }: StoredSample,
   context: ReadingsContext,
 ): SampleFacts {
@@ -138,7 +138,7 @@ function factsOf(
   const mayFail = deviceFailures(replica).has(id);
   const failedMs = mayFail ? failureTime(replica, id, reporters()) : -Infinity;
 
-  return { name, isSilent, device, isShown, failedMs, bootMs: startOfClock(context) };
+  return { name, isUnproven, device, isShown, failedMs, bootMs: startOfClock(context) };
 }
 
 function hasSameFacts(facts: SampleFacts, others: SampleFacts): boolean {
@@ -322,7 +322,7 @@ export function mountingOf(device: Device | undefined) {
 function readingView(
   { entry, heardMs }: HeldEntry,
   reading: StoredReading,
-  { name, isSilent, device, failedMs, bootMs }: SampleFacts,
+  { name, isUnproven, device, failedMs, bootMs }: SampleFacts,
   nowMs: Millis,
 ): { readonly view: ReadingView; readonly untilMs: Millis } {
   const { sensor, kind, value, everyMs, simulated, restored, stillMs, heldMs = 0 } = reading;
@@ -335,9 +335,9 @@ function readingView(
   const firstWrittenMs = bornMs + (reading.lateMs ?? 0);
   const markedMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
   const brokenMs = Math.min(markedMs, bornMs < failedMs ? failedMs : Infinity);
-  const stale = nowMs > staleMs || isSilent || brokenMs < Infinity;
+  const stale = nowMs > staleMs || isUnproven || brokenMs < Infinity;
   const overdueMs = reading.sending ? bornMs + (reading.sending.overdueMs ?? Infinity) : -Infinity;
-  const isQuiet = stale && nowMs <= overdueMs && !isSilent && failedMs === -Infinity;
+  const isQuiet = stale && nowMs <= overdueMs && !isUnproven && failedMs === -Infinity;
   const mountedOn = kind === "contact" && mountingOf(device);
   const view: ReadingView = {
     node: entry.origin,

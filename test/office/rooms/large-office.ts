@@ -4,7 +4,7 @@ import { newReadings } from "#office/history/readings";
 import { SeriesIndex } from "#office/history/storage/series-index";
 import { CurrentRooms } from "#office/rooms/current-rooms";
 import { roomRules } from "#office/rooms/office-rules";
-import { Site } from "../../support/office-site.ts";
+import { connect, Site } from "../../support/office-site.ts";
 import { allRooms } from "../../support/reading-views.ts";
 
 const DEVICES_PER_ROOM = 5;
@@ -28,6 +28,10 @@ export class LargeOffice {
 
   constructor(pis: number, devices: number) {
     for (let at = 2; at <= pis; at++) this.sites.push(new Site(at, `pi-${at}`));
+    // Each Pi is connected to the one before it and the one after it.
+    for (const [at, site] of this.sites.entries()) {
+      connect(site, ...this.sites.slice(Math.max(0, at - 1), at + 2));
+    }
     for (const site of this.sites) this.main.hear(site, 0);
     for (let at = 0; at < devices; at++) this.rename(at, `Thermometer ${at}`);
     for (let at = 0; at < devices; at++) this.measure(at, 21);

@@ -6,13 +6,14 @@ import { sampleTable } from "#office/devices/tables";
 import { doorFolds } from "#office/rooms/doors";
 import { roomRules } from "#office/rooms/office-rules";
 import { passagesTable } from "#office/rooms/tables";
-import { meet, Site, sampleOf } from "../../support/office-site.ts";
+import { connect, meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews, roomViews } from "../../support/reading-views.ts";
 
 /** Three Pis that joined in the lab, in this order, and one that joined elsewhere. */
 function office() {
   const sites = [1, 2, 3, 4].map((at) => new Site(at, `pi-${at}`));
   const [a, b, c] = sites as [Site, Site, Site];
+  for (const site of sites) connect(site, ...sites);
   const arrivals = new Map([["lab", [a.self, b.self, c.self]]]);
   const measure = (pi: Site, key: string, value: number, room = "lab") =>
     pi.write(sampleTable.entryKey(key), sampleOf({ value, room, everyMs: 60_000 }), 0);

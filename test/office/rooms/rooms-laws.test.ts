@@ -15,7 +15,7 @@ import { roomRules } from "#office/rooms/office-rules";
 import { passagesTable } from "#office/rooms/tables";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { simRemoval } from "../../simulator/trust.ts";
-import { Site, sampleOf } from "../../support/office-site.ts";
+import { connect, Site, sampleOf } from "../../support/office-site.ts";
 import { allRooms, readingViews } from "../../support/reading-views.ts";
 
 const MINUTE_MS = 60_000;
@@ -31,6 +31,12 @@ class Watched {
   private readonly current = new CurrentRooms(this.main.replica);
   private readonly rules = roomRules(this.main.replica, new Map());
   private readonly details = new Map();
+
+  constructor() {
+    // The last Pi is out of reach, so its readings are stale.
+    const reached = this.sites.slice(0, -1);
+    for (const site of reached) connect(site, ...reached);
+  }
 
   get main(): Site {
     return this.sites[0] as Site;

@@ -6,14 +6,13 @@ import { ok } from "#base/result";
 import { sampleTable } from "#office/devices/tables";
 import { arrivalsOf } from "#office/nodes/arrivals";
 import { Naming } from "#office/nodes/naming";
-import { connectionsTable } from "#office/nodes/tables";
 import { roomRules } from "#office/rooms/office-rules";
 import { type RoomRule, roomValue } from "#office/rooms/room-rule";
 import { targetTable } from "#office/rooms/tables";
 import { idOf } from "../../support/example-views.ts";
 import { contextWith } from "../../support/fakes/context.ts";
 import { ManualClock } from "../../support/manual-time.ts";
-import { meet, Site, sampleOf } from "../../support/office-site.ts";
+import { connect, meet, Site, sampleOf } from "../../support/office-site.ts";
 import { readingViews, roomViews } from "../../support/reading-views.ts";
 
 const A = idOf(1);
@@ -100,6 +99,8 @@ function office(...joined: readonly string[]) {
 test("a dead sensor does not decide for a room that has a live one", () => {
   const { sites, settle, shown } = office("hall-pi kitchen", "lab-pi kitchen");
   const [first, second] = sites as [Site, Site];
+  connect(first, second);
+  connect(second, first);
   measure(first, "kitchen", 21, 0);
   settle(0);
   measure(second, "kitchen", 25, 0);
@@ -119,10 +120,6 @@ test("a dead sensor does not decide for a room that has a live one", () => {
 test("cards from one image become Pis with different names, and the first one keeps its own", () => {
   const { sites, settle, namingOf } = office("raspberrypi", "raspberrypi", "raspberrypi");
   const [first, second, third] = sites as [Site, Site, Site];
-  const connect = (of: Site, ...to: readonly Site[]) => {
-    const active = to.map(({ self }) => self);
-    of.write(connectionsTable.name, connectionsTable.encode({ active }), 0);
-  };
   settle(0);
   assert.equal(namingOf(second, 0).name, "raspberrypi", "the first one may be its old card");
   connect(first, second, third);

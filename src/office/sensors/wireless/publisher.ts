@@ -37,7 +37,7 @@ import {
   sampleTable,
   sharedSamplesTable,
 } from "../../devices/tables.ts";
-import { offlineNodes } from "../../nodes/contact.ts";
+import { offlineNodes, SILENT_MS, wasReachedSince } from "../../nodes/contact.ts";
 import type { Sensors } from "../sensors.ts";
 
 /** Slow values are written this often. All Pis do it in the same second, to wake less often. */
@@ -260,9 +260,17 @@ export class WirelessPublisher {
     const isOld = nowMs >= dueMs + waitMs;
     if (this.isStarting && origin !== this.context.self) return undefined;
     if (reading.everyMs === 0 || !(isOld || inherits || newest.isOrphan)) return undefined;
+    if (!this.hasKnownAge(held)) return undefined;
     if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
     const same = waiting?.reading ?? { ...reading, simulated: false };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
+  }
+
+  /** False if the entry arrived after we lost its Pi, in which case it may be hours old. */
+  private hasKnownAge({ entry, heardMs }: HeldEntry): boolean {
+    const { replica, self, clock } = this.context;
+    const sinceMs = heardMs - SILENT_MS;
+    return wasReachedSince(replica, self, clock.monotonicMs(), { id: entry.origin, sinceMs });
   }
 
   private stored(device: Device, { reading, measuredMs }: Measured): StoredReading {
