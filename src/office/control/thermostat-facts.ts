@@ -193,9 +193,12 @@ function claimOfRoom(context: FeatureContext, asking: Asking, room: string): num
   // A pump must not run against a valve that has failed to open.
   const claims = rows.map((row) => {
     if (!isRunning(row)) return CLAIMS.none;
-    // A valve follows its own thermometer, even for frost protection.
-    if (row.valve !== undefined) return row.claim ?? CLAIMS.schedule;
-    return (row.decision.state === "on" && row.claim) || CLAIMS.none;
+    if (row.valve === undefined) return (row.decision.state === "on" && row.claim) || CLAIMS.none;
+
+    // A valve follows its own thermometer, even for frost protection. But until it confirms that it
+    // has been turned down, it is open because of a setpoint that no one here has asked for.
+    const isUnasked = row.decision.state === "off" && row.valve.setpoint === undefined;
+    return isUnasked ? CLAIMS.none : (row.claim ?? CLAIMS.schedule);
   });
   return rows.length === 0 ? undefined : Math.max(...claims);
 }

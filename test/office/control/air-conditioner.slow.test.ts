@@ -174,3 +174,13 @@ test("a switched cooler aims at the temperature for cooling, never at that for h
   await set({ comfort: 25 });
   assert.deepEqual([await coolsTo(), (await set({ mode: "heat" })).setpoint], [25, 20]);
 });
+
+test("adding a unit that may heat doesn't start it in a cold room", async (context) => {
+  const { air, pass, adopt, sent } = await warmLab(context);
+  air.degC = 12;
+
+  await adopt({ may_heat: true });
+  await pass(62);
+
+  assert.deepEqual(sent(), []);
+});

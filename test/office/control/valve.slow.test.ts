@@ -210,3 +210,23 @@ for (const pausedS of [19, 40]) {
     assert.equal(valve.setpoint, 20);
   });
 }
+
+test("adding a valve that is open and asleep doesn't start its room's boiler", async (context) => {
+  const office = new MemoryOffice(context);
+  const lab = await office.add("lab-0", "lab");
+  const sent = new Set<string>();
+  office.broker.onPublish = (_, text) => void sent.add(text);
+  announceZigbee(office.broker, 1, "valve", { "climate/climate": CLIMATE });
+  const boiler = { ...QUICK, name: "boiler", kind: "heating", for_rooms: ["lab"] };
+  await lab.addDevices({ actuators: [boiler] });
+  lab.measure(12);
+
+  await lab.addDevices({ actuators: [VALVE] });
+  await office.run(10 * SECOND_MS);
+  const report = { setpoint: 24, system_mode: "heat", running_state: "heat" };
+  office.broker.publish("zigbee2mqtt/valve", report);
+  await office.run(2 * MINUTE_MS);
+
+  assert.deepEqual([...sent], ["heat", "7"], "it only gets the frost protection temperature");
+  assert.deepEqual(lab.device("boiler").changes, []);
+});
