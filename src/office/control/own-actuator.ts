@@ -13,16 +13,11 @@ import {
   type ControlPorts,
   type Parting,
 } from "./machine/control.ts";
-import {
-  type ActuatorMemory,
-  type ManualOverride,
-  type OfficeEvent,
-  trippedProtection,
-  type Verdict,
-} from "./machine/core.ts";
+import type { ActuatorMemory, OfficeEvent, Verdict } from "./machine/core.ts";
 import { dueInMs, faultOf, mayRun, statusOf } from "./machine/queries.ts";
 import { type DeviceTraits, initialMachine, type SwitchMachine } from "./machine/states.ts";
 import { type SwitchEffect, type SwitchMachineEvent, transition } from "./machine/transition.ts";
+import { MachineShell } from "./machine-shell.ts";
 
 /**
  * Controls one switch, such as a plug or a relay.
@@ -30,11 +25,10 @@ import { type SwitchEffect, type SwitchMachineEvent, transition } from "./machin
  * This class is only the shell that does the I/O. It feeds events to the state machine in
  * `machine/`, which makes all decisions, and carries out the effects that the machine returns.
  */
-export class OwnActuator implements ActuatorControl {
-  private machine: SwitchMachine;
-  /** The last call to the device, which `close` has to wait for. */
-  private call: Promise<void> | undefined;
-
+export class OwnActuator
+  extends MachineShell<SwitchMachine, SwitchMachineEvent, SwitchEffect>
+  implements ActuatorControl
+{
   /** `former` is the state left by an earlier process, or by the device's previous Pi. */
   constructor(
     private readonly driver: ActuatorDriver,
@@ -44,24 +38,8 @@ export class OwnActuator implements ActuatorControl {
   ) {
     const isReadable = driver.read !== undefined;
     const { hasTimer } = driver;
-    const openedMs = this.nowMs();
-    this.machine = initialMachine({ safe, isJustAdded, isReadable, hasTimer, openedMs }, former);
-  }
-
-  get state(): Switched {
-    return this.machine.state;
-  }
-
-  get sinceMs(): Millis {
-    return this.machine.sinceMs;
-  }
-
-  get request(): ManualOverride | undefined {
-    return this.machine.request;
-  }
-
-  get tripped(): string | undefined {
-    return trippedProtection(this.machine);
+    const device = { safe, isJustAdded, isReadable, hasTimer, openedMs: ports.clock.monotonicMs() };
+    super(initialMachine(device, former), transition);
   }
 
   get switchedApart(): Switched | undefined {
@@ -111,7 +89,7 @@ export class OwnActuator implements ActuatorControl {
   check(policy: ActuatorPolicy, measured: MeasuredFacts): Verdict {
     const competitors = this.ports.competitors();
     const hasOtherState = this.driver.hasOtherState === true;
-    this.dispatch({
+    return this.dispatchCheck({
       type: "check",
       nowMs: this.nowMs(),
       policy,
@@ -119,10 +97,6 @@ export class OwnActuator implements ActuatorControl {
       competitors,
       hasOtherState,
     });
-
-    const { verdict } = this.machine;
-    if (verdict === undefined) throw new Error("The check has ended without a decision.");
-    return verdict;
   }
 
   dueMs(policy: ActuatorPolicy): Millis {
@@ -133,23 +107,10 @@ export class OwnActuator implements ActuatorControl {
   async close(how: Parting): Promise<void> {
     this.dispatch({ type: "stop" });
     await this.call;
-
-    const { machine, effects } = transition(this.machine, {
-      type: "close",
-      how,
-      nowMs: this.nowMs(),
-    });
-    this.machine = machine;
-    for (const effect of effects) await this.perform(effect);
+    await this.dispatchAndWait({ type: "close", how, nowMs: this.nowMs() });
   }
 
-  private dispatch(event: SwitchMachineEvent): void {
-    const { machine, effects } = transition(this.machine, event);
-    this.machine = machine;
-    for (const effect of effects) void this.perform(effect);
-  }
-
-  private perform(effect: SwitchEffect): Promise<void> | undefined {
+  protected perform(effect: SwitchEffect): Promise<void> | undefined {
     switch (effect.type) {
       case "read":
         this.call = this.read();

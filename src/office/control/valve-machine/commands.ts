@@ -1,0 +1,93 @@
+// Decides when a setpoint is sent, repeated or held back. Every command drains a valve's battery or
+// makes an air conditioner beep, so we send as few as possible.
+
+import type { Switched } from "#base/readings/actuator";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { ValveStatus } from "#firmware-bridge/actuators/driver";
+import { noteCommand, settingFor } from "./remote-watch.ts";
+import { type Command, type Setpoint, type ValveMachine, withState } from "./states.ts";
+
+/** The range of intervals between repeats of a setpoint. They grow with each attempt. */
+const REPEAT_MS = { min: 30 * SECOND_MS, max: 30 * MINUTE_MS };
+
+interface Plan {
+  readonly machine: ValveMachine;
+  /** The setpoint to send now, if any, and whether it lets the device heat or cool. */
+  readonly due: { readonly setpoint: Setpoint; readonly to: Switched } | undefined;
+}
+
+/** Brings the command up to date with the desired setpoint, and says whether to send it. */
+export function planCommand(before: ValveMachine, report: ValveStatus, nowMs: Millis): Plan {
+  if (before.desired === undefined || isAwaitingReport(before, nowMs)) {
+    return { machine: before, due: undefined };
+  }
+
+  const setpoint = roundSetpoint(before.desired, report);
+  const command = commandFor(before, setpoint, nowMs);
+  const to = stateAt(before, setpoint, report);
+
+  // A run counts from the command, but a pause only counts from its confirmation.
+  const machine = to === "on" ? withState(before, to, nowMs) : before;
+  return {
+    machine: { ...machine, command },
+    due: isDue(command, nowMs) ? { setpoint, to } : undefined,
+  };
+}
+
+/** Remembers a unit's command, so that its effect isn't mistaken for the remote control. */
+export function withCommandStarted(
+  machine: ValveMachine,
+  setpoint: Setpoint,
+  nowMs: Millis,
+): ValveMachine {
+  const { device, job } = machine;
+  if (device.type === "valve") return machine;
+
+  const remote = noteCommand(device.remote, settingFor(job, setpoint), nowMs);
+  return { ...machine, device: { ...device, remote } };
+}
+
+/** Returns the closest setpoint that the device accepts. */
+export function roundSetpoint(setpoint: Setpoint, { nearest }: ValveStatus): Setpoint {
+  return setpoint === "off" ? setpoint : nearest(setpoint);
+}
+
+/** Some units report nothing before their first command, so a needed one only waits a minute. */
+function isAwaitingReport(
+  { device, contact, desired, state }: ValveMachine,
+  nowMs: Millis,
+): boolean {
+  if (device.type === "valve" || contact.name === "reporting") return false;
+  return nowMs - device.reportedMs <= MINUTE_MS || (desired === "off" && state === "off");
+}
+
+function commandFor(machine: ValveMachine, setpoint: Setpoint, nowMs: Millis): Command {
+  const { command, differsSinceMs } = machine;
+  if (command.name !== "none" && command.setpoint === setpoint) return command;
+
+  return {
+    name: differsSinceMs === undefined ? "confirmed" : "unconfirmed",
+    setpoint,
+    firstMs: nowMs,
+    sentMs: Number.NEGATIVE_INFINITY,
+    overtaken: command.name === "unconfirmed" ? command.setpoint : undefined,
+    former: command.name === "confirmed" ? command.setpoint : undefined,
+  };
+}
+
+function stateAt(
+  { device, frost }: ValveMachine,
+  setpoint: Setpoint,
+  report: ValveStatus,
+): Switched {
+  if (setpoint === "off") return "off";
+  return device.type === "unit" || setpoint > report.nearest(frost) ? "on" : "off";
+}
+
+function isDue({ name, firstMs, sentMs, overtaken }: Command, nowMs: Millis): boolean {
+  // A device that already has the setpoint still needs it once, if another one is on its way.
+  if (name === "confirmed") return overtaken !== undefined && sentMs < firstMs;
+
+  const gapMs = Math.min(Math.max(sentMs - firstMs, REPEAT_MS.min), REPEAT_MS.max);
+  return nowMs >= sentMs + gapMs;
+}

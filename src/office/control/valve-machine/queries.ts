@@ -1,0 +1,71 @@
+// Answers questions about the state of a valve or an air conditioner, without changing it.
+
+import { type Fault, fault } from "#base/problems/fault";
+import { UNIT_MODES } from "#base/readings/actuator";
+import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { ActuatorStatus, ValveStatus } from "#firmware-bridge/actuators/driver";
+import type { UnitRecord } from "../../devices/actuators/tables.ts";
+import { NEVER } from "../machine/core.ts";
+import { settledSetting } from "./remote-watch.ts";
+import { pendingCall, type ValveMachine } from "./states.ts";
+
+/** A sleeping valve responds within this time. */
+export const SLEEP_MS_MAX = 10 * MINUTE_MS;
+
+export function reportOf({ contact }: ValveMachine): ValveStatus | undefined {
+  return contact.name === "reporting" ? contact.report : undefined;
+}
+
+export function statusOf({ contact }: ValveMachine): ActuatorStatus | undefined {
+  return contact.name === "reporting" ? contact.status : undefined;
+}
+
+/** Whether any read by this process has succeeded. */
+export function wasRead({ contact }: ValveMachine): boolean {
+  return contact.name === "unreachable" ? contact.wasRead : contact.name !== "unknown";
+}
+
+/** Whether the device is heating or cooling, or might be. */
+export function mayRun(machine: ValveMachine): boolean {
+  const { device, checkedMs, state } = machine;
+  // An air conditioner that was unplugged while running must not block the heating forever.
+  if (device.type === "unit" && checkedMs - device.reportedMs > HOUR_MS) return false;
+  return state === "on" || statusOf(machine)?.state === "on";
+}
+
+/** Returns why the last completed exchange with the device failed, if it did. */
+export function failureOf(machine: ValveMachine): Fault | undefined {
+  if (machine.contact.name === "unreachable") return machine.contact.fault;
+
+  const call = pendingCall(machine);
+  return call?.name === "setting" ? call.formerFault : undefined;
+}
+
+/** Returns the device's most important fault or warning, or undefined if there is none. */
+export function faultOf(machine: ValveMachine): Fault | undefined {
+  const { device, desired, checkedMs, differsSinceMs = checkedMs } = machine;
+
+  // A valve in the wrong mode confirms nothing, so its warning explains the later faults.
+  const warning = desired === undefined ? undefined : reportOf(machine)?.warning;
+  const cause = failureOf(machine) ?? warning;
+  if (cause !== undefined) return cause;
+
+  const isLate = checkedMs - differsSinceMs > SLEEP_MS_MAX;
+  if (device.type === "unit") return isLate ? fault("unit-unconfirmed") : undefined;
+  if (isLate) return fault("valve-unconfirmed");
+  return device.watch.name === "stuck" ? fault(device.watch.side) : undefined;
+}
+
+/** Returns the time until an extra check is needed to confirm a command, or else infinity. */
+export function dueInMs({ phase, nextReadMs, checkedMs }: ValveMachine): Millis {
+  return phase.name === "idle" && nextReadMs - checkedMs <= SECOND_MS ? SECOND_MS : NEVER;
+}
+
+/** Returns what the next Pi needs in order to resume an air conditioner. Undefined for a valve. */
+export function unitRecordOf(machine: ValveMachine): UnitRecord | undefined {
+  const { device, job, shift } = machine;
+  if (device.type === "valve") return undefined;
+
+  const mode = UNIT_MODES.find((name) => name === reportOf(machine)?.unit?.modeName);
+  return { job, mode, setting: settledSetting(device.remote), shift: String(shift.degC) };
+}

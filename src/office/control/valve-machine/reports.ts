@@ -1,0 +1,198 @@
+// Interprets a device's report. It may confirm our command, or show that a person has used the
+// valve's knob or the air conditioner's remote control.
+
+import type { Switched } from "#base/readings/actuator";
+import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { ActuatorStatus, ValveStatus } from "#firmware-bridge/actuators/driver";
+import type { Competitors } from "../partition/missing-pis.ts";
+import { roundSetpoint } from "./commands.ts";
+import { SLEEP_MS_MAX } from "./queries.ts";
+import { noteSetting, settingFor, settingOf, settledSetting } from "./remote-watch.ts";
+import {
+  type AirConditioner,
+  NO_COMMAND,
+  type Setpoint,
+  type ValveMachine,
+  withoutDeviceOverride,
+  withState,
+} from "./states.ts";
+
+/** After this process was frozen, the delayed reports and commands arrive within this time. */
+const THAW_MS = 15 * SECOND_MS;
+
+/** The response to a read that started at `askedMs`. */
+interface Answer {
+  readonly report: ValveStatus;
+  readonly competitors: Competitors;
+  readonly askedMs: Millis;
+}
+
+/** Returns the state after a successful read. The phase is left to the caller. */
+export function afterReport(machine: ValveMachine, answer: Answer): ValveMachine {
+  const { device } = machine;
+  if (device.type === "unit") return afterUnitReport(machine, device, answer);
+  return afterValveReport(machine, answer);
+}
+
+/** Whether a unit's report has news that the last decision lacked, so that commands must wait. */
+export function needsNewDecision({ device, contact }: ValveMachine, report: ValveStatus): boolean {
+  const setting = settingOf(report);
+  if (device.type === "valve" || setting === undefined) return false;
+  return contact.name !== "reporting" || setting !== device.remote.seen;
+}
+
+function afterValveReport(before: ValveMachine, answer: Answer): ValveMachine {
+  const { report, askedMs } = answer;
+  const state = isOpen(report, before.frost) ? "on" : "off";
+  const attributed = forgetFormerSetpoint(followKnob(before, state, answer), report);
+  const compared = compareSetpoints(attributed, answer);
+  if (report.setpoint === undefined) return { ...compared, contact: { name: "silent" } };
+
+  // We don't record "off" while a command that opens the valve may still be on its way.
+  const isCertain = state === "on" || compared.differsSinceMs === undefined;
+  const machine = isCertain ? withState(compared, state, askedMs) : compared;
+  const status = valveStatus(machine, report);
+  return { ...machine, contact: { name: "reporting", report, status } };
+}
+
+function isOpen({ mode, setpoint, nearest }: ValveStatus, frost: number): boolean {
+  return mode === "regulating" ? Number(setpoint) > nearest(frost) : mode !== "off";
+}
+
+/** Starts, updates or ends the manual override of a valve's knob. */
+function followKnob(machine: ValveMachine, state: Switched, answer: Answer): ValveMachine {
+  // A valve can report its schedule's setpoint before it reports the preset. In that case, we have
+  // mistaken the change for a turn of the knob.
+  if (answer.report.isByProgram) return withoutDeviceOverride(machine);
+  if (wasKnobTurned(machine, answer)) return withDeviceOverride(machine, state, answer);
+  if (machine.desired !== undefined) return machine;
+
+  const { request } = machine;
+  const isUpdated = request !== undefined && answer.report.setpoint !== undefined;
+  return { ...machine, command: NO_COMMAND, request: isUpdated ? { ...request, state } : request };
+}
+
+/** Whether a valve has left a confirmed setpoint, and no Pi's command explains the new one. */
+function wasKnobTurned(machine: ValveMachine, answer: Answer): boolean {
+  const { command } = machine;
+  const { report, askedMs } = answer;
+  if (command.name !== "confirmed" || report.setpoint === undefined) return false;
+  if (wasJustFrozen(answer)) return false;
+
+  const isRecent = askedMs < command.firstMs + SLEEP_MS_MAX;
+  const earlier = isRecent ? [command.overtaken, command.former] : [];
+  return ![command.setpoint, ...earlier].some((setpoint) => holds(machine, report, setpoint));
+}
+
+/** A valve only repeats its previous setpoint once, so a second time must be a person's choice. */
+function forgetFormerSetpoint(machine: ValveMachine, report: ValveStatus): ValveMachine {
+  const { command } = machine;
+  if (command.name !== "confirmed" || command.former !== report.setpoint) return machine;
+  return { ...machine, command: { ...command, former: undefined } };
+}
+
+function valveStatus(machine: ValveMachine, report: ValveStatus): ActuatorStatus | undefined {
+  const { mode, battery, isHeating = isOpen(report, machine.frost) } = report;
+  // In some modes a valve is fully open, whatever its setpoint and its thermometer say.
+  if (!isHeating && (mode === "unknown" || mode === "wrong")) return undefined;
+
+  const setpoint = machine.differsSinceMs === undefined ? report.setpoint : undefined;
+  return { state: isHeating ? "on" : "off", setpoint, battery };
+}
+
+function afterUnitReport(before: ValveMachine, unit: AirConditioner, answer: Answer): ValveMachine {
+  const { report, askedMs } = answer;
+  const setting = settingOf(report);
+  if (setting === undefined) {
+    return {
+      ...compareSetpoints(dropUnwantedCommand(before), answer),
+      contact: { name: "silent" },
+    };
+  }
+
+  const { remote, isForeign } = noteSetting(unit.remote, setting, askedMs);
+  const state = report.mode === "off" ? "off" : "on";
+  const attributed = isForeign ? followRemote(before, unit, state, answer) : before;
+  const compared = compareSetpoints(dropUnwantedCommand(attributed), answer);
+
+  // We don't record "off" while a command that turns the unit on may still be on its way.
+  const isCertain = state === "on" || settledSetting(remote) !== undefined;
+  const reportedJob = report.unit?.job ?? (report.isHeating ? "heating" : "cooling");
+  const machine: ValveMachine = {
+    ...(isCertain ? withState(compared, state, askedMs) : compared),
+    device: { type: "unit", remote, isInterrupted: false, reportedMs: askedMs },
+    job: state === "on" ? reportedJob : before.job,
+  };
+  const status = unitStatus(machine, report);
+  return { ...machine, contact: { name: "reporting", report, status } };
+}
+
+/**
+ * Handles a setting that this Pi hasn't sent. Unless another Pi may have sent it, it is attributed
+ * to a person. That includes the setting that the unit has when it is added.
+ */
+function followRemote(
+  machine: ValveMachine,
+  unit: AirConditioner,
+  state: Switched,
+  answer: Answer,
+): ValveMachine {
+  const { request, desired } = machine;
+  const mayBeCommand = answer.report.isByProgram || unit.isInterrupted || wasJustFrozen(answer);
+  if (!mayBeCommand && !holds(machine, answer.report, desired)) {
+    return withDeviceOverride(machine, state, answer);
+  }
+
+  if (request === undefined || request.who !== undefined) return machine;
+  return { ...machine, request: { ...request, state } };
+}
+
+function dropUnwantedCommand(machine: ValveMachine): ValveMachine {
+  return machine.desired === undefined ? { ...machine, command: NO_COMMAND } : machine;
+}
+
+function unitStatus(machine: ValveMachine, report: ValveStatus): ActuatorStatus | undefined {
+  const { mode, isHeating, unit, setpoint } = report;
+  if (mode === "unknown") return undefined;
+
+  const isWorking = (machine.job === "heating" ? isHeating : unit?.isCooling) ?? mode !== "off";
+  const isConfirmed = machine.differsSinceMs === undefined && mode === "regulating";
+  return { state: isWorking ? "on" : "off", setpoint: isConfirmed ? setpoint : undefined };
+}
+
+/** Records whether the device has the desired setpoint, and that of the last command. */
+function compareSetpoints(machine: ValveMachine, { report, askedMs }: Answer): ValveMachine {
+  const { command, desired } = machine;
+  const isAsDesired =
+    desired === undefined || holds(machine, report, roundSetpoint(desired, report));
+  const differsSinceMs = isAsDesired ? undefined : (machine.differsSinceMs ?? askedMs);
+  if (command.name === "none") return { ...machine, differsSinceMs };
+
+  const name = holds(machine, report, command.setpoint) ? "confirmed" : "unconfirmed";
+  return { ...machine, differsSinceMs, command: { ...command, name } };
+}
+
+/** Whether the device reports this setpoint, in a mode in which it may be following it. */
+function holds(
+  { device, job }: ValveMachine,
+  report: ValveStatus,
+  setpoint: Setpoint | undefined,
+): boolean {
+  if (setpoint === undefined) return false;
+  if (device.type === "unit") {
+    return settingOf(report) === settingFor(job, roundSetpoint(setpoint, report));
+  }
+  return report.mode !== "off" && report.mode !== "wrong" && report.setpoint === setpoint;
+}
+
+/** Leaves the device alone for an hour, because a person has changed its setting. */
+function withDeviceOverride(machine: ValveMachine, state: Switched, answer: Answer): ValveMachine {
+  const isDoubtful = answer.competitors.maySwitchSince(answer.askedMs);
+  const request = { state, untilMs: answer.askedMs + HOUR_MS, isDoubtful };
+  return { ...machine, request, desired: undefined };
+}
+
+/** Another Pi may have set the device while this one was frozen. */
+function wasJustFrozen({ competitors, askedMs }: Answer): boolean {
+  return competitors.wasFrozenSince(askedMs - THAW_MS);
+}

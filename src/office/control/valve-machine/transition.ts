@@ -1,0 +1,183 @@
+// The transition function of the state machine that controls a radiator valve or an air
+// conditioner. It is pure: the time and the device's responses come in as events, and calls to the
+// device go out as effects. `OwnValve` performs the effects, and `states.ts` defines the states.
+
+import type { Fault } from "#base/problems/fault";
+import { type Millis, SECOND_MS } from "#base/time/time";
+import type { ClimateJob, ValveStatus } from "#firmware-bridge/actuators/driver";
+import type { ActuatorPolicy, MeasuredFacts } from "../inputs.ts";
+import type { Parting } from "../machine/control.ts";
+import { afterOfficeEvent, type OfficeEvent } from "../machine/core.ts";
+import { AGAIN_MS } from "../machine/timing.ts";
+import type { Competitors } from "../partition/missing-pis.ts";
+import { planCommand, withCommandStarted } from "./commands.ts";
+import { failureOf, wasRead } from "./queries.ts";
+import { afterReport, needsNewDecision } from "./reports.ts";
+import { decideSetpoint } from "./setpoint.ts";
+import { pendingCall, type Setpoint, type ValveMachine } from "./states.ts";
+
+/** Asks the machine to make a new decision. */
+interface Check {
+  readonly type: "check";
+  readonly policy: ActuatorPolicy;
+  readonly measured: MeasuredFacts;
+  readonly nowMs: Millis;
+}
+
+type ReadResult =
+  | {
+      readonly type: "read-answered";
+      readonly report: ValveStatus;
+      readonly competitors: Competitors;
+      readonly nowMs: Millis;
+    }
+  | { readonly type: "read-failed"; readonly fault: Fault };
+
+type CommandResult =
+  { readonly type: "command-sent" } | { readonly type: "command-failed"; readonly fault: Fault };
+
+/** The last call has finished, so the device can be released. */
+interface Close {
+  readonly type: "close";
+  readonly how: Parting;
+}
+
+export type ValveEvent =
+  | Check
+  | ReadResult
+  | CommandResult
+  | OfficeEvent
+  /** This Pi is about to stop serving the device. "close" follows once no call is pending. */
+  | { readonly type: "stop" }
+  | Close;
+
+export type ValveEffect =
+  /** Read the device, and respond with a `ReadResult`. */
+  | { readonly type: "read" }
+  /** Send a setpoint, and respond with a `CommandResult`. */
+  | { readonly type: "set"; readonly setpoint: Setpoint; readonly job: ClimateJob }
+  /** Collect fresh facts, and respond with a `Check` immediately. */
+  | { readonly type: "request-check" }
+  | { readonly type: "disconnect" };
+
+export interface ValveStep {
+  readonly machine: ValveMachine;
+  /** The effects must be performed in this order. */
+  readonly effects: readonly ValveEffect[];
+}
+
+/**
+ * Returns the next state and the effects of an event, without modifying `machine`. It maintains
+ * these invariants:
+ *
+ * 1. Only one call is in progress at a time. A response to any other call is ignored.
+ * 2. A command directly follows a successful read, and carries the last decision's setpoint.
+ * 3. Nothing is sent while a setting that someone made on the device is in effect.
+ * 4. A command that was sent isn't repeated within 30 seconds, or once it has been confirmed.
+ * 5. No call starts after "stop". The only exception to this rule and to the second one is the
+ *    command that takes the shift off a removed device.
+ */
+export function transition(machine: ValveMachine, event: ValveEvent): ValveStep {
+  switch (event.type) {
+    case "check":
+      return onCheck(machine, event);
+    case "read-answered":
+    case "read-failed":
+      return onReadResult(machine, event);
+    case "command-sent":
+    case "command-failed":
+      return onCommandResult(machine, event);
+    case "stop":
+      return onStop(machine);
+    case "close":
+      return onClose(machine, event);
+    default:
+      return quietly(afterOfficeEvent(machine, event));
+  }
+}
+
+function onCheck(before: ValveMachine, { policy, measured, nowMs }: Check): ValveStep {
+  const machine = decideSetpoint(before, policy, measured, nowMs);
+  if (machine.phase.name !== "idle" || nowMs < machine.nextReadMs) return quietly(machine);
+
+  const phase = { name: "reading", askedMs: nowMs } as const;
+  return {
+    machine: { ...machine, phase, nextReadMs: nowMs + AGAIN_MS },
+    effects: [{ type: "read" }],
+  };
+}
+
+function onReadResult(before: ValveMachine, result: ReadResult): ValveStep {
+  const call = pendingCall(before);
+  if (call?.name !== "reading") return quietly(before);
+  if (result.type === "read-failed") return failCall(before, result.fault);
+
+  const { askedMs } = call;
+  const { report, competitors, nowMs } = result;
+  const informed = afterReport(before, { report, competitors, askedMs });
+  if (before.phase.name === "closing") return endCall(informed);
+  if (needsNewDecision(before, report)) return endCall({ ...informed, nextReadMs: askedMs });
+
+  const { machine, due } = planCommand(informed, report, askedMs);
+  if (due === undefined) return endCall(machine);
+
+  const { setpoint, to } = due;
+  const phase = { name: "setting", askedMs, to, formerFault: failureOf(before) } as const;
+  return {
+    machine: { ...withCommandStarted(machine, setpoint, nowMs), phase },
+    effects: [{ type: "set", setpoint, job: machine.job }],
+  };
+}
+
+function onCommandResult(machine: ValveMachine, result: CommandResult): ValveStep {
+  const call = pendingCall(machine);
+  if (call?.name !== "setting") return quietly(machine);
+  if (result.type === "command-failed") return failCall(machine, result.fault);
+
+  const { command } = machine;
+  return endCall({
+    ...machine,
+    command: command.name === "none" ? command : { ...command, sentMs: call.askedMs },
+    sent: call.to,
+    // Most devices confirm a command within a second.
+    nextReadMs: call.askedMs + SECOND_MS,
+  });
+}
+
+function onStop(machine: ValveMachine): ValveStep {
+  if (machine.phase.name === "closed") return quietly(machine);
+  return quietly({ ...machine, phase: { name: "closing", pending: pendingCall(machine) } });
+}
+
+/** The device keeps its setpoint, which is better than leaving the room cold. */
+function onClose(before: ValveMachine, { how }: Close): ValveStep {
+  const { phase, desired, appliedShift, job } = before;
+  if (phase.name !== "closing" || phase.pending !== undefined) return quietly(before);
+
+  const machine: ValveMachine = { ...before, phase: { name: "closed" } };
+  const isShifted = typeof desired === "number" && appliedShift !== 0;
+  if (how !== "removed" || !isShifted) return { machine, effects: [{ type: "disconnect" }] };
+
+  // Nothing else would ever take the shift off a removed device.
+  const setpoint = desired - appliedShift;
+  return { machine, effects: [{ type: "set", setpoint, job }, { type: "disconnect" }] };
+}
+
+function failCall(machine: ValveMachine, fault: Fault): ValveStep {
+  return endCall({
+    ...machine,
+    contact: { name: "unreachable", fault, wasRead: wasRead(machine) },
+  });
+}
+
+/** Returns to the phase "idle" and asks for a check, unless the machine is closing. */
+function endCall(machine: ValveMachine): ValveStep {
+  if (machine.phase.name === "closing") {
+    return quietly({ ...machine, phase: { name: "closing", pending: undefined } });
+  }
+  return { machine: { ...machine, phase: { name: "idle" } }, effects: [{ type: "request-check" }] };
+}
+
+function quietly(machine: ValveMachine): ValveStep {
+  return { machine, effects: [] };
+}
