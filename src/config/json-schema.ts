@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type JsonSchema, toJsonSchema } from "@valibot/to-json-schema";
 import * as v from "valibot";
-import { actuatorSettingsOf } from "#firmware-bridge/actuators/catalogue";
+import { actuatorSettingsOf, failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import { PLATFORMS, roleOf } from "#firmware-bridge/catalogue";
 import { commonSettings, type Platform } from "#firmware-bridge/sensors/platform";
 import { officeSchema } from "./office-schema.ts";
@@ -42,7 +42,12 @@ export function platformDocuments() {
     delete entries.channels;
     const usual = i2c?.addresses.map((address) => `0x${address.toString(16)}`);
     if (usual !== undefined) entries.address = v.optional(v.picklist(usual), usual[0]);
-    return { name, role, settings: toJsonSchema(v.object(entries), OPTIONS) };
+    return {
+      name,
+      role,
+      fail_safe: failSafeOf(name),
+      settings: toJsonSchema(v.object(entries), OPTIONS),
+    };
   });
 }
 

@@ -4,6 +4,7 @@
 
 import * as v from "valibot";
 import { ACTUATOR_KINDS, type ActuatorKind } from "#base/readings/actuator";
+import type { FailSafe } from "#base/readings/fail-safe";
 import { suchAs } from "#base/settings/mistake";
 import {
   durationText,
@@ -47,7 +48,8 @@ export const actuatorSettings = {
     oneOf(["off", "on"]),
     "off",
     "The state that the actuator is switched to when Watercooler starts or stops, or if there " +
-      "is a fault.",
+      "is a fault. If all Pis fail, only a wired relay or a device with its own timer goes to " +
+      "this state. Other devices stay as they are.",
   ),
   max_run_time: safetyLimit(
     "The longest time that the actuator can stay on, even during a manual override. " +
@@ -139,6 +141,8 @@ export function completeActuator(
 /** Describes a platform for the configuration and the documentation. */
 export interface ActuatorPlatform {
   readonly settings: v.ObjectEntries;
+  /** What takes over when all Pis fail. People are warned about a heater that would stay on. */
+  readonly failSafe: FailSafe;
   /** Product names that people might enter as the platform. The error then suggests this one. */
   readonly products?: readonly string[];
   /** Set if any Pi can reach the device, which allows a failover when its own Pi goes offline. */
@@ -229,6 +233,7 @@ const transmitter = v.pipe(
  */
 export const ACTUATOR_PLATFORMS = {
   relay: platform({
+    failSafe: { type: "wiring" },
     settings: {
       pin,
       chip,
@@ -244,6 +249,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   shelly: platform({
+    failSafe: { type: "timer" },
     isInNetwork: true,
     settings: plugSettings,
     discoverable: {
@@ -256,6 +262,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   tasmota: platform({
+    failSafe: { type: "off-timer" },
     isInNetwork: true,
     products: ["sonoff"],
     settings: plugSettings,
@@ -265,16 +272,19 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   esphome_switch: platform({
+    failSafe: { type: "none" },
     ...esphomeEntity("switch", "desk_lamp"),
     create: async (config, deps) =>
       (await import("../wifi/esphome.ts")).esphomeSwitch(config, deps),
   }),
   esphome_climate: platform({
+    failSafe: { type: "thermostat" },
     ...esphomeEntity("cooling", "air_conditioner"),
     create: async (config, deps) =>
       (await import("../wifi/esphome.ts")).esphomeClimate(config, deps),
   }),
   http: platform({
+    failSafe: { type: "command-timer", on: "on_url", off: "off_url" },
     isInNetwork: true,
     settings: {
       on_url: v.pipe(
@@ -294,6 +304,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt: platform({
+    failSafe: { type: "command-timer", on: "on_text", off: "off_text" },
     isInNetwork: true,
     settings: {
       topic: v.pipe(
@@ -315,6 +326,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt_switch: platform({
+    failSafe: { type: "none" },
     isInNetwork: true,
     products: ["zigbee2mqtt"],
     settings: entitySettings,
@@ -325,6 +337,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt_valve: platform({
+    failSafe: { type: "thermostat" },
     isInNetwork: true,
     settings: {
       ...entitySettings,
@@ -346,12 +359,14 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt_climate: platform({
+    failSafe: { type: "thermostat" },
     isInNetwork: true,
     settings: entitySettings,
     discoverable: discoverableEntity("cooling"),
     create: async (config, deps) => (await import("../mqtt/climate.ts")).mqttClimate(config, deps),
   }),
   ir: platform({
+    failSafe: { type: "none" },
     products: ["infrared", "lirc"],
     settings: {
       on_code: infraredCode,
@@ -367,6 +382,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   simulated_switch: platform({
+    failSafe: { type: "wiring" },
     settings: {},
     create: async ({ safe }) => {
       const { simulatedActuator } = await import("./simulated.ts");
@@ -374,6 +390,12 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
 } satisfies Readonly<Record<string, ActuatorPlatform>>;
+
+/** Returns what takes over when all Pis fail, or undefined for the platform of a sensor. */
+export function failSafeOf(name: string): FailSafe | undefined {
+  const platforms: Readonly<Record<string, ActuatorPlatform>> = ACTUATOR_PLATFORMS;
+  return platforms[name]?.failSafe;
+}
 
 /**
  * Loads and creates an actuator's driver. Creating a driver doesn't contact or switch the device.

@@ -6,6 +6,7 @@ import type { OpenDeviceBroker } from "#base/device-broker";
 import type { request } from "#base/http-request";
 import type { Fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
+import { SECONDS_PLACEHOLDER } from "#base/readings/fail-safe";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { OpenOutputLine } from "../buses/gpio/port.ts";
 import type { SensorDeps } from "../sensors/sensor.ts";
@@ -140,16 +141,8 @@ export interface ActuatorDeps extends SensorDeps {
   readonly openLine?: OpenOutputLine | undefined;
 }
 
-/** A placeholder in a configured command, for the time after which the device must switch back. */
-const SECONDS = "{seconds}";
-
-/** Whether a command tells the device when to return to its safe state. */
-export function hasSeconds(command: string): boolean {
-  return command.includes(SECONDS);
-}
-
 export function withSeconds(command: string, forMs: Millis): string {
-  return command.replaceAll(SECONDS, String(wholeSeconds(forMs)));
+  return command.replaceAll(SECONDS_PLACEHOLDER, String(wholeSeconds(forMs)));
 }
 
 /**

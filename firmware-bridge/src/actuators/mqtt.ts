@@ -1,11 +1,11 @@
 import type { DeviceBroker } from "#base/device-broker";
 import type { Switched } from "#base/readings/actuator";
+import { hasSeconds } from "#base/readings/fail-safe";
 import type { Millis } from "#base/time/time";
 import {
   type ActuatorDeps,
   type ActuatorDriver,
   type ActuatorStatus,
-  hasSeconds,
   withSeconds,
 } from "./driver.ts";
 import { stateInReport } from "./mqtt-report.ts";

@@ -1,8 +1,9 @@
 import { diagnose } from "#base/problems/diagnoses";
 import type { Switched } from "#base/readings/actuator";
+import { hasSeconds } from "#base/readings/fail-safe";
 import type { Millis } from "#base/time/time";
 import { askDevice } from "./device-request.ts";
-import { type ActuatorDriver, hasSeconds, withSeconds } from "./driver.ts";
+import { type ActuatorDriver, withSeconds } from "./driver.ts";
 import { withPassword } from "./url-password.ts";
 
 interface UrlActuatorConfig {

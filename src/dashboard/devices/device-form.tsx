@@ -1,6 +1,7 @@
 import "../forms/settings-form.css";
 import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
+import { failsSafely, mayKeepHeating } from "#base/readings/fail-safe";
 import type { Values } from "#base/settings/values";
 import { MINUTE_MS } from "#base/time/time";
 import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/schemas";
@@ -16,6 +17,7 @@ import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { HeatingWarning } from "./heating-warning.tsx";
 import { PinChoice } from "./pin-choice.tsx";
 import { roomOfName } from "./room-choice.tsx";
 
@@ -84,6 +86,11 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   const pathOf = (name: string) => `${platform.name}.${name}`;
   const field: SettingsTexts["field"] = (path, description) => {
     const name = path.slice(path.indexOf(".") + 1);
+    if (name === "safe" && platform.fail_safe !== undefined) {
+      const help = failsSafely(platform.fail_safe, values) ? "reached" : "notReached";
+      return { title: tAddDevice("fields.safe.title"), help: tAddDevice(`safeState.${help}`) };
+    }
+
     for (const key of [path.replace(".", "/"), hasKey && name === "password" ? "key" : name]) {
       const text = (part: string) => optionalText(tAddDevice, `fields.${key}`, part);
       const title = text("title");
@@ -176,6 +183,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
             {names.filter((name) => !isUsual(name)).map(show)}
           </details>
         </div>
+        {mayKeepHeating(platform.fail_safe, values) && <HeatingWarning />}
       </Form>
       {conflictDialog}
     </FormContext.Provider>

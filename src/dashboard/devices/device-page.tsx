@@ -15,6 +15,7 @@ import { ConfirmThermometer } from "./counting.tsx";
 import { batteryLevel, DeviceState, DeviceWiring, piName, signalText } from "./device-list.tsx";
 import { channelTitle, DeviceActions, DeviceMenu } from "./device-settings.tsx";
 import { Exclusions } from "./exclusions.tsx";
+import { HeatingWarning } from "./heating-warning.tsx";
 import { SubjectPage } from "./subject-page.tsx";
 import { useDevices } from "./use-devices.ts";
 import { Value } from "./value.tsx";
@@ -75,7 +76,8 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
         <DeviceMenu office={office} device={device} />
       </PageTitle>
       {!(room && actuator) && <ProblemNotes problems={problems} />}
-      {device.warning && <p class="note poor">{device.warning}</p>}
+      {device.may_keep_heating && <HeatingWarning />}
+      {device.warning && !device.may_keep_heating && <p class="note poor">{device.warning}</p>}
       <SubjectPage facts={facts}>
         {isUnconfirmed && isAdministrator && <ConfirmThermometer device={device} />}
         {own.length === 0 && !actuator && (

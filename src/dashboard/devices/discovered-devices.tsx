@@ -4,20 +4,27 @@ import { optionalText } from "#base/language/optional-text";
 import { diagnosisIn } from "#base/problems/diagnoses";
 import { isOfType } from "#base/problems/fault";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";
+import { mayKeepHeating } from "#base/readings/fail-safe";
 import { patchBetween } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
-import type { DeviceSettings, DiscoveredDeviceDocument } from "#office/devices/schemas";
+import { MINUTE_MS } from "#base/time/time";
+import type {
+  DeviceSettings,
+  DiscoveredDeviceDocument,
+  PlatformDocument,
+} from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
-import { Folded, SmallButton } from "../parts/controls.tsx";
+import { Folded, Select, SmallButton } from "../parts/controls.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { piName, signalText, valuesText } from "./device-list.tsx";
+import { HeatingWarning } from "./heating-warning.tsx";
 import { RoomChoice, roomOfName } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
 
@@ -163,16 +170,13 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
     if (result.ok) location.hash = deviceHref(found.id);
     return result;
   };
-  const kinds = ACTUATOR_KINDS.map(
-    (kind) => [kind, kind === "switch" ? t("otherKind") : tCommon(`actuators.${kind}`)] as const,
-  );
   const places = (["window", "door"] as const).map(
     (one) => [one, tCommon(`contacts.${one}`)] as const,
   );
   return (
     <Form button={t("useDevice")} submit={adopt}>
       {found.role === "actuator" && (settings.kind ?? "switch") === "switch" && (
-        <Choice label={t("whichKind")} name="kind" options={[["", "…"], ...kinds]} required />
+        <KindChoice settings={settings} />
       )}
       {(measures("contact") || "mounted_on" in settings) && (
         <Choice
@@ -190,6 +194,28 @@ function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
       )}
       <RoomChoice office={office} proposed={proposed} />
     </Form>
+  );
+}
+
+/** Asks what a plug switches, and warns if the plug is a poor choice for a heater. */
+function KindChoice({ settings }: Pick<AdoptProps, "settings">) {
+  const tCommon = useTexts("common");
+  const t = useTexts("devices");
+  const [chosen, setChosen] = useState("");
+  const [platforms] = usePolled<PlatformDocument[]>("/v1/platforms", MINUTE_MS, []);
+
+  const failSafe = platforms.find(({ name }) => name === settings.platform)?.fail_safe;
+  const kinds = ACTUATOR_KINDS.map(
+    (kind) => [kind, kind === "switch" ? t("otherKind") : tCommon(`actuators.${kind}`)] as const,
+  );
+  return (
+    <>
+      <label>
+        {t("whichKind")}
+        <Select name="kind" options={[["", "…"], ...kinds]} choose={setChosen} required />
+      </label>
+      {mayKeepHeating(failSafe, { ...settings, kind: chosen }) && <HeatingWarning />}
+    </>
   );
 }
 

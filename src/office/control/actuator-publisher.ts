@@ -9,6 +9,7 @@ import type { Switched } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
 import { type Clock, MINUTE_MS, type Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
+import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import {
   type ActuatorRecord,
   type ActuatorRow,
@@ -43,11 +44,6 @@ const POWER_CHANGE_MIN = { share: 0.1, watts: 5 };
  * number in a row from making the next write fail.
  */
 const CHANGES_MAX = 2 ** 32;
-/**
- * Platforms whose devices fall back to their safe state when their node stops. Plugs aren't listed,
- * because they rely on a timer for that.
- */
-const ENDS_WITH_NODE: readonly string[] = ["relay", "simulated_switch"];
 
 /** Returns the first of these rows that contains the most recent trip or trip reset. */
 export function lastTripRow(rows: readonly ActuatorRow[]): ActuatorRow | undefined {
@@ -201,7 +197,7 @@ export class ActuatorPublisher {
     }
     const ageMs = Math.round(nowMs - control.sinceMs);
     const { safe, platform } = device.config;
-    const stays = state !== safe && !control.hasTimer && !ENDS_WITH_NODE.includes(platform);
+    const stays = state !== safe && !control.hasTimer && failSafeOf(platform)?.type !== "wiring";
     const row: ActuatorRecord = {
       version: next(rowsOf(context.replica, device)[0]?.value.version ?? 0),
       isOver: which === "last" ? 1 : undefined,

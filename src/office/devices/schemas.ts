@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { PLAIN_FAIL_SAFES } from "#base/readings/fail-safe";
 import {
   described,
   kind,
@@ -55,7 +56,14 @@ export const deviceSchema = v.object({
       "`channels` setting to choose between them.",
   ),
   has_password: v.boolean(),
-  warning: optionalField(v.string(), "An explanation of why the device's pin is a poor choice."),
+  may_keep_heating: optionalField(
+    v.literal(true),
+    "Set for a heater that can't switch itself off, and would stay on if all Pis failed.",
+  ),
+  warning: optionalField(
+    v.string(),
+    "A risk in the device's setup, such as a poor choice of pin or a heater that can stay on.",
+  ),
 });
 export type DeviceDocument = v.InferOutput<typeof deviceSchema>;
 
@@ -137,6 +145,16 @@ export const devicePatchBody = v.pipe(
 export const platformSchema = v.object({
   name: v.string(),
   role: word(["sensor", "actuator"]),
+  fail_safe: optionalField(
+    v.union([
+      v.object({ type: v.picklist(PLAIN_FAIL_SAFES) }),
+      v.object({ type: v.literal("command-timer"), on: v.string(), off: v.string() }),
+    ]),
+    "What an actuator relies on when all Pis fail. With `wiring` or `timer`, it goes to its safe " +
+      "state. An `off-timer` can only switch it off. A `command-timer` needs `{seconds}` in the " +
+      "command that leaves the safe state, whose setting is named by `on` or `off`. With " +
+      "`thermostat`, it keeps regulating, and with `none`, it stays as it is.",
+  ),
   settings: described(
     v.record(v.string(), v.unknown()),
     "A JSON Schema for the platform's settings. It omits filters and the settings that all " +

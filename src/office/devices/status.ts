@@ -1,11 +1,14 @@
 // The state of each device, from what the Pis that serve it have written.
 
 import type { NodeId } from "#base/id";
+import { textsIn } from "#base/language/translate";
 import { type Fault, fault, isOfType } from "#base/problems/fault";
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
+import { mayKeepHeating } from "#base/readings/fail-safe";
 import { isKind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
+import { failSafeOf } from "#firmware-bridge/actuators/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { offlineNodes } from "../nodes/contact.ts";
@@ -46,7 +49,8 @@ export function deviceDocuments(
   const states = deviceStates(devices, some);
   return states.map(({ device, room, server, failure, found, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
-    const warning = pinWarning(device);
+    const mayStayOn = mayKeepHeating(failSafeOf(config.platform), device.settings);
+    const warning = mayStayOn ? textsIn("en", "devices")("mayKeepHeating") : pinWarning(device);
     const where = describeWiring(device);
     const health = failure === undefined ? "ok" : "failing";
     return {
@@ -63,6 +67,7 @@ export function deviceDocuments(
       has_password: passwordTable.get(replica, id) !== undefined,
       ...reception,
       ...(found && { problem: problemSentence(found, "en") }),
+      ...(mayStayOn && { may_keep_heating: true }),
       ...(warning !== undefined && { warning }),
     };
   });

@@ -93,6 +93,7 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
     return `\nChannels for ${kind}: ${all}\nTo use another channel, run: ${command}\n`;
   });
   cli.report({ ...first, settings }, table + choices.join("") + (text ?? ""));
+  if (first.warning !== undefined) cli.stderr(`warning: ${first.warning}\n`);
 }
 
 /** Prints the devices that the Pis reach, and that are not in use. */

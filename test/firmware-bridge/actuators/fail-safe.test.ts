@@ -1,0 +1,84 @@
+// Compares what each actuator platform claims about a failure of all Pis with its real driver.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { silentLog } from "#base/log";
+import { SeededRandom } from "#base/random";
+import { failsSafely, mayKeepHeating } from "#base/readings/fail-safe";
+import {
+  ACTUATOR_PLATFORMS,
+  actuatorSettingsOf,
+  createActuator,
+} from "#firmware-bridge/actuators/catalogue";
+import { parseDevice } from "#firmware-bridge/catalogue";
+import { idOf } from "../../support/example-views.ts";
+import { FakeBroker } from "../../support/fakes/broker.ts";
+import { zigbeeId } from "../../support/fakes/zigbee.ts";
+import { ManualClock } from "../../support/manual-time.ts";
+
+type PlatformName = keyof typeof ACTUATOR_PLATFORMS;
+
+const IN_LAN = { address: "127.0.0.1", mac: "ec:da:3b:00:00:01" };
+const ON_BROKER = { discovery_id: zigbeeId(1), entity: "main" };
+const URLS = { on_url: "http://127.0.0.1/on", off_url: "http://127.0.0.1/off" };
+
+/** Example settings for every platform, each with whether a heater would need the warning. */
+const EXAMPLES: Record<PlatformName, readonly (readonly [object, "warns" | "quiet"])[]> = {
+  relay: [[{ pin: 17 }, "quiet"]],
+  simulated_switch: [[{}, "quiet"]],
+  shelly: [
+    [IN_LAN, "quiet"],
+    [{ ...IN_LAN, safe: "on" }, "quiet"],
+  ],
+  tasmota: [
+    [IN_LAN, "quiet"],
+    [{ ...IN_LAN, safe: "on" }, "warns"],
+  ],
+  http: [
+    [URLS, "warns"],
+    [{ ...URLS, on_url: `${URLS.on_url}?for={seconds}` }, "quiet"],
+    [{ ...URLS, off_url: `${URLS.off_url}?for={seconds}` }, "warns"],
+    [{ ...URLS, off_url: `${URLS.off_url}?for={seconds}`, safe: "on" }, "quiet"],
+  ],
+  mqtt: [
+    [{ topic: "plug" }, "warns"],
+    [{ topic: "plug", on_text: "ON {seconds}" }, "quiet"],
+    [{ topic: "plug", on_text: "ON {seconds}", safe: "on" }, "warns"],
+  ],
+  mqtt_switch: [[ON_BROKER, "warns"]],
+  esphome_switch: [[{ ...IN_LAN, entity: "plug" }, "warns"]],
+  ir: [[{ on_code: "nec:0x1", off_code: "nec:0x2" }, "warns"]],
+  mqtt_valve: [[ON_BROKER, "quiet"]],
+  mqtt_climate: [[{ ...ON_BROKER, may_heat: true }, "quiet"]],
+  esphome_climate: [[{ ...IN_LAN, entity: "unit", may_heat: true }, "quiet"]],
+};
+
+for (const [platform, { failSafe, isInNetwork }] of Object.entries(ACTUATOR_PLATFORMS)) {
+  test(`${platform} says what its driver does when all Pis fail`, async () => {
+    for (const [example, expected] of EXAMPLES[platform as PlatformName]) {
+      const use = "safe" in actuatorSettingsOf(platform) && { kind: "heating" };
+      const settings = { platform, name: "Heater", pi: idOf(1), ...use, ...example };
+      const device = parseDevice("heater", settings);
+      assert.ok(device.ok && device.value.role === "actuator", JSON.stringify(device));
+
+      const driver = await createActuator(device.value.config, {
+        clock: new ManualClock(),
+        timers: { set: () => () => {} },
+        random: new SeededRandom(1),
+        log: silentLog,
+        openBroker: new FakeBroker().opener({ host: { process: 1 } }),
+      });
+      await driver.close();
+
+      const isWired = failSafe.type === "wiring" && !isInNetwork;
+      const hasTimer = "switch" in driver && driver.hasTimer;
+      assert.equal(failsSafely(failSafe, settings), isWired || hasTimer);
+      assert.equal(failSafe.type === "thermostat", "set" in driver);
+      assert.equal(
+        mayKeepHeating(failSafe, { ...settings, kind: "heating" }),
+        expected === "warns",
+      );
+      assert.equal(mayKeepHeating(failSafe, { ...settings, kind: "light" }), false);
+    }
+  });
+}
