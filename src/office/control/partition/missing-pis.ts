@@ -63,8 +63,9 @@ export class MissingPis {
 
   /** Whether we lost Pis during a freeze, and may still wrongly consider them online. */
   get isWaking(): boolean {
-    const { wokeMs, missedMs, context } = this;
-    return missedMs >= wokeMs && context.clock.monotonicMs() < wokeMs + WAKING_MS.pis;
+    const { wokeMs, missedMs, polledMs, context } = this;
+    const isStillMissing = missedMs === polledMs;
+    return isStillMissing && context.clock.monotonicMs() < wokeMs + WAKING_MS.pis;
   }
 
   /** Returns the current competitors. Call it every few seconds, and before each decision. */
