@@ -312,12 +312,15 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
   /**
    * Stores a value that no person chose, such as one that was converted from an earlier version. It
-   * loses to every concurrent value. The write is batched, so it also takes effect on a full disk.
+   * loses to concurrent changes, and isn't listed in `conflicts` when it does. The write is
+   * batched, so it also takes effect on a full disk.
    */
   setFallback(context: WriteContext, key: K, value: V): Result<void, WriteRefusal> {
-    const replaced = replacing(this.validWrites(context.replica, this.entryKey(key)));
+    const { replica, self } = context;
+    const replaced = replacing(this.validWrites(replica, this.entryKey(key)));
     const stamp = { wallMs: FALLBACK_WALL_MS, counter: 0 };
-    const encoded = writeRecord.encode({ ...replaced, ...stamp, json: JSON.stringify(value) });
+    const write = { ...replaced, origin: self, by: self, stamp, author: undefined };
+    const encoded = encodeWrite({ ...write, value: JSON.stringify(value), edits: editRow(write) });
     return this.write(context, key, encoded, "batched");
   }
 
@@ -512,7 +515,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const isRowDeleted = this.deletes(merged.value);
     return merged.edits.flatMap((edit) => {
       const { path, lost } = edit;
-      if (lost === undefined) return [];
+      if (lost === undefined || edit.stamp.wallMs === FALLBACK_WALL_MS) return [];
 
       // Two deletions of a row agree, even if they mark it with different values.
       const isAlsoDeletion = path.length === 0 && lost.value && this.deletes(lost.value as V);

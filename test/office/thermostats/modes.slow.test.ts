@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
 import { deviceChange, removalChanges } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { upgradeFeature } from "#office/upgrade/feature";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
@@ -114,4 +115,16 @@ test("a Pi that is updated late doesn't turn a thermostat back on", async (conte
   await pi.call(THERMOSTAT, { mode: "off" });
   await updateLatePi();
   assert.deepEqual([await readMode(pi), await readMode(latePi)], ["off", "off"]);
+  assert.deepEqual(await pi.call("GET /v1/conflicts"), []);
+});
+
+test("a Pi that is updated late doesn't pass an old mode to a new heater", async (context) => {
+  const { pi, latePi, updateFirstPi, updateLatePi } = await officeBeforeUpdate(context);
+  deviceTable.set(pi.context, "first", undefined);
+  await updateFirstPi();
+
+  await pi.addDevices({ actuators: [SECOND] });
+  await updateLatePi();
+  assert.deepEqual([await readMode(pi), await readMode(latePi)], ["off", "off"]);
+  assert.deepEqual(await pi.call("GET /v1/conflicts"), []);
 });
