@@ -38,7 +38,10 @@ function ConflictPanel({ conflict }: { readonly conflict: ConflictDocument }) {
 
   const describeValue = (side: "kept" | "lost") => {
     const { value } = conflict[side];
-    if (side === "kept" && conflict.is_deleted) return t("deleted");
+    if (side === "kept" && conflict.is_deleted) {
+      const { name, field } = conflict;
+      return name && field ? t("itemDeleted", { name }) : t("deleted");
+    }
     if (conflict.is_private) return t("private");
     if (value === undefined) return t("cleared");
     if (conflict.field === "room") return roomName(String(value));
