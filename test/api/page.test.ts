@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { nodesFeature } from "#office/nodes/feature";
-import { pictureChanges, placeChange } from "#office/rooms/changes";
+import { pictureChanges } from "#office/rooms/changes";
+import { placeTable } from "#office/rooms/tables";
 import { ask, assertProblem, kitchenPi, LiveReader, serve } from "../support/api-harness.ts";
 import { inRepository } from "../support/repository.ts";
 import { until } from "../support/until.ts";
@@ -14,11 +15,11 @@ test("rooms can be placed and removed, and scripts in the plan's picture don't r
   const plan = async () => (await ask(port, "/v1/plan")).json();
   assert.deepEqual(await plan(), { pictures: [], places: {} });
   const lab = { x: 0.5, y: 0.25 };
-  await pi.change([placeChange("lab", lab), placeChange("hall", lab)]);
+  await pi.change([placeTable.change("lab", lab), placeTable.change("hall", lab)]);
   assert.deepEqual((await plan()).places, { lab, hall: lab });
-  await pi.change([placeChange("hall")]);
+  await pi.change([placeTable.change("hall")]);
   assert.deepEqual((await plan()).places, { lab });
-  for (const wrong of [placeChange("lab", { x: 2, y: 0 }), placeChange("?", lab)]) {
+  for (const wrong of [placeTable.change("lab", { x: 2, y: 0 }), placeTable.change("?", lab)]) {
     await assert.rejects(pi.change([wrong]), { status: 422 });
   }
   assertProblem(await ask(port, "/v1/plan/pictures/a"), 404, /There is no picture with this ID/);

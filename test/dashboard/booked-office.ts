@@ -1,8 +1,8 @@
 import type { TestContext } from "node:test";
 import { err, ok } from "#base/result";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
-import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
+import { calendarTable } from "#office/calendars/tables";
 import { roomChange } from "#office/rooms/changes";
 import type { MemoryPi } from "../support/memory-office.ts";
 import { startOffice } from "./served-office.ts";
@@ -88,7 +88,7 @@ export async function startBookedOffice(context: TestContext): Promise<MemoryPi>
 
   for (const [at, [room, { floor, name, sensor, hours }]] of Object.entries(ROOMS).entries()) {
     await pi.change([roomChange({ room }, { floor, name, bookable: room !== "kitchen" })]);
-    if (hours !== undefined) await pi.change([calendarChange(room, FEEDS + room)]);
+    if (hours !== undefined) await pi.change([calendarTable.change({ room }, FEEDS + room)]);
     if (sensor === undefined) continue;
 
     const values = sensor === "taken" ? { co2: 1_040, motion: 1 } : { co2: 520, motion: 0 };

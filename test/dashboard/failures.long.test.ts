@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import test from "node:test";
-import { calendarChange } from "#office/calendars/changes";
-import { removalChanges } from "#office/devices/changes";
-import { modeChange } from "#office/thermostats/changes";
+import { calendarTable } from "#office/calendars/tables";
+import { deviceTable } from "#office/devices/tables";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { ALL_HOURS } from "../office/report/ask-report.ts";
 import type { DeviceLists } from "../support/devices.ts";
 import { GuideOffice, guideOfficeMissing } from "../support/guide-office.ts";
@@ -48,7 +48,7 @@ test("the first page shows ten failures without a tap, and only while they last"
   const showsDevice = async (id: string, lists: DeviceLists, text: string) => {
     await first.change(second.devices(lists));
     await shows(id, text);
-    await first.change(removalChanges(id));
+    await first.change([deviceTable.change(id)]);
     await ends(text);
   };
   await headline("All rooms are fine").waitFor();
@@ -57,17 +57,20 @@ test("the first page shows ten failures without a tap, and only while they last"
   await showsDevice("plug", { actuators: [plug] }, "Lamp");
 
   const heater = { ...plug, name: "Heater", id: "heater", kind: "heating", room: "lab" };
-  await first.change([...second.devices({ actuators: [heater] }), modeChange("lab", "heat")]);
+  await first.change([
+    ...second.devices({ actuators: [heater] }),
+    thermostatTable.change({ room: "lab", field: "mode" }, "heat"),
+  ]);
   await shows("heater", "The thermostat in Lab is paused");
-  await first.change(removalChanges("heater"));
+  await first.change([deviceTable.change("heater")]);
   await ends("The thermostat in Lab is paused");
 
   const chip = { platform: "bme280", name: "Climate", id: "chip" };
   await showsDevice("chip", { sensors: [chip] }, "Climate");
 
-  await first.change([calendarChange("room-1", `https://${NOBODY}/room.ics`)]);
+  await first.change([calendarTable.change({ room: "room-1" }, `https://${NOBODY}/room.ics`)]);
   await shows("calendar", "Bookings for Room 1 may be out of date");
-  await first.change([calendarChange("room-1", undefined)]);
+  await first.change([calendarTable.change({ room: "room-1" }, undefined)]);
   await ends("Bookings for Room 1 may be out of date");
 
   await first.setOffice({ mqtt: { url: `mqtt://${first.address}:1883` } });
@@ -75,7 +78,7 @@ test("the first page shows ten failures without a tap, and only while they last"
   await first.change(second.devices({ sensors: [zigbee] }));
   await shows("broker", "MQTT broker");
   await first.setOffice({ mqtt: null });
-  await first.change(removalChanges("broker"));
+  await first.change([deviceTable.change("broker")]);
   await ends("MQTT broker");
 
   await first.setOffice({ week: ALL_HOURS });

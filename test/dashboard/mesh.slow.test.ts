@@ -6,10 +6,11 @@ import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import { DEMO_ADMINISTRATOR } from "#demo/schemas";
 import type { NewSessionDocument } from "#office/access/schemas";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
-import { placeChange, targetChange } from "#office/rooms/changes";
+import { targetChange } from "#office/rooms/changes";
 import type { PlanDocument, RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
+import { placeTable } from "#office/rooms/tables";
 import { TokenHolder } from "../support/administrator.ts";
 import { freePorts } from "../support/node-process.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
@@ -81,7 +82,7 @@ async function targetOn(url: string): Promise<RoomTargetDocument> {
 /** Gives a Pi a device that takes values for any room. Returns the function that sends one. */
 async function addScript(administrator: TokenHolder, url: string, room: string) {
   const { id: pi, name } = (await (await fetch(`${url}/v1/node`)).json()) as NodeDocument;
-  await administrator.change(url, [deviceChange(name, { platform: "push", name, pi })]);
+  await administrator.change(url, [deviceTable.change(name, { platform: "push", name, pi })]);
   return async (value: number) => {
     const body = JSON.stringify({ sensor: name, kind: "light", value, room });
     const reply = await administrator.fetch(`${url}/v1/readings`, { method: "POST", body });
@@ -176,7 +177,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await page.getByRole("link", { name: "Simulate failure" }).waitFor();
 
   // The page shows floor plan changes from another node, and can move another Pi.
-  await demo.administrator.change(second, [placeChange("kitchen", { x: 0.25, y: 0.5 })]);
+  await demo.administrator.change(second, [placeTable.change("kitchen", { x: 0.25, y: 0.5 })]);
   await page.getByRole("radio", { name: "Floor plan" }).check();
   const pin = page.locator(".plan .pin", { hasText: "Kitchen" });
   await page.locator('.pin[style*="left: 25%"]', { hasText: "Kitchen" }).waitFor();

@@ -4,10 +4,10 @@ import { type Fault, fault } from "#base/problems/fault";
 import { err } from "#base/result";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { announcedTable } from "#integrations/tables";
-import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
+import { calendarTable } from "#office/calendars/tables";
 import { ServedActuators } from "#office/control/served-actuators";
-import { removalChanges } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import { subnetTable } from "#office/network/tables";
 import { pattern, textPattern } from "../support/catalogue-texts.ts";
 import { problemPattern, sentenceOf } from "../support/problems.ts";
@@ -99,7 +99,7 @@ test("a flapping device does not flood, and a dead broker is one cause", async (
   }
   const begun = alertMessage("fan (Room 1)", "no answer: check it");
   assert.deepEqual(heard, [begun, solvedMessage("fan (Room 1)", "working"), begun]);
-  await pi.change(removalChanges("fan"));
+  await pi.change([deviceTable.change("fan")]);
   assert.deepEqual(await after(2), [solvedMessage("fan (Room 1)", "removed")]);
   pi.context.run({ faults: () => [fault("broker-unreachable", { reason: "no answer" })] });
   assert.equal((await after(4)).length, 1);
@@ -125,7 +125,7 @@ test("one failed fetch of a calendar is no alert, and a lasting failure is one l
   const { nodes, after } = await officeOf(context, 1);
   const [{ pi }] = nodes;
   pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
-  await pi.change([calendarChange("room-1", "https://calendar.example/hush")]);
+  await pi.change([calendarTable.change({ room: "room-1" }, "https://calendar.example/hush")]);
   assert.deepEqual(await after(6), []);
   assert.deepEqual(await after(7), [
     alertMessage("Room 1", sentenceOf("calendar-failing", { reason: "it is gone" })),

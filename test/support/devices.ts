@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Change } from "#base/change";
 import { EXAMPLE_KEY } from "#feature/fields";
 import { type ActuatorConfig, parseDevice, type SensorConfig } from "#firmware-bridge/catalogue";
-import { deviceChange, passwordChange } from "#office/devices/changes";
+import { deviceTable, passwordTable } from "#office/devices/tables";
 
 /** The devices of a Pi in a test: their settings without `pi`, perhaps with `id` and `password`. */
 export interface DeviceLists {
@@ -30,8 +30,8 @@ export function devicesOf(
   const changesOf = (prefix: string) => (item: object) => {
     const { id: given, password, ...settings } = item as Item;
     const id = given ?? prefix + settings.name;
-    const change = deviceChange(id, { pi: pi.id, ...settings });
-    return password === undefined ? [change] : [passwordChange(id, password), change];
+    const change = deviceTable.change(id, { pi: pi.id, ...settings });
+    return password === undefined ? [change] : [passwordTable.change(id, password), change];
   };
   return [...sensors.flatMap(changesOf(`${pi.name}-`)), ...actuators.flatMap(changesOf(""))];
 }

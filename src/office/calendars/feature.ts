@@ -23,7 +23,6 @@ import { knownRoom } from "../rooms/room-of-request.ts";
 import type { CalendarNow, OccupancyView, RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import { calendarChange } from "./changes.ts";
 import type { Booking } from "./feed/messages.ts";
 import { FeedFetcher, isCovered } from "./fetcher.ts";
 import * as schemas from "./schemas.ts";
@@ -66,7 +65,7 @@ export const calendarsFeature: Feature<Calendars> = {
       },
       run: ({ params, body, caller, context }) => {
         const room = knownRoom(params.room, context.use(roomsFeature));
-        return caller.change([calendarChange(room, body.address)]);
+        return caller.change([calendarTable.change({ room }, body.address)]);
       },
     }),
     operation({
@@ -77,7 +76,7 @@ export const calendarsFeature: Feature<Calendars> = {
       answers: { 204: "The room no longer has a calendar.", 404: "The room doesn't exist." },
       run: ({ params, caller, context }) => {
         const room = knownRoom(params.room, context.use(roomsFeature));
-        return caller.change([calendarChange(room, undefined)]);
+        return caller.change([calendarTable.change({ room }, undefined)]);
       },
     }),
     operation({

@@ -5,15 +5,10 @@ import { takePassword } from "#firmware-bridge/actuators/url-password";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { isDeletedDevice } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
-import { deviceTable } from "./tables.ts";
+import { deviceTable, passwordTable } from "./tables.ts";
 
 /** The dashboard adds devices at `#/devices/new`, and Valibot drops the others from records. */
 export const RESERVED_DEVICE_IDS: readonly string[] = ["new", "constructor", "prototype"];
-
-/** Adds a device, or replaces all its settings. */
-export function deviceChange(id: string, settings: DeviceSettings): Change {
-  return { key: `device/${id}`, value: settings };
-}
 
 /**
  * Stores the settings that somebody entered for a device, and its password. `null` deletes the
@@ -35,18 +30,10 @@ export function enteredDeviceChanges(
     password = login.password;
   }
 
-  const change = deviceChange(id, settings as DeviceSettings);
-  return password === undefined ? [change] : [change, passwordChange(id, password ?? undefined)];
-}
-
-/** Sets the password of a device, or deletes it. */
-export function passwordChange(id: string, password?: string): Change {
-  return { key: `device-password/${id}`, value: password };
-}
-
-/** Removes a device. If a Pi still finds it, it is listed as new again. */
-export function removalChanges(id: string): Change[] {
-  return [{ key: `device/${id}` }, passwordChange(id)];
+  const change = deviceTable.change(id, settings as DeviceSettings);
+  return password === undefined
+    ? [change]
+    : [change, passwordTable.change(id, password ?? undefined)];
 }
 
 /**
@@ -59,9 +46,4 @@ export function endedDevices(changes: readonly Change[], replica: Replica): stri
     .writtenBy(changes)
     .filter(({ key, value }) => value === undefined || isDeletedDevice(replica, key))
     .map(({ key }) => key);
-}
-
-/** Gives all devices of a Pi to the one that replaces it. */
-export function successorChange(pi: string, successor: string): Change {
-  return { key: `successor/${pi}`, value: successor };
 }

@@ -23,9 +23,8 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import { deviceSchema } from "#firmware-bridge/catalogue";
 import { findDefaults } from "../access/changes.ts";
-import { calendarChange } from "../calendars/changes.ts";
 import { calendarTable } from "../calendars/tables.ts";
-import { enteredDeviceChanges, removalChanges } from "../devices/changes.ts";
+import { enteredDeviceChanges } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import type { DeviceSettings } from "../devices/schemas.ts";
 import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
@@ -211,7 +210,7 @@ function roomChanges(rooms: Values) {
       const value = mappingOf(thermostat)[field] as ThermostatValue | undefined;
       if (value !== undefined) parts.push(thermostatTable.change({ room, field }, value));
     }
-    if (typeof calendar === "string") parts.push(calendarChange(room, calendar));
+    if (typeof calendar === "string") parts.push(calendarTable.change({ room }, calendar));
 
     // YAML reads a floor such as 2 as a number.
     const fields = Object.entries(place).map(([field, value]) => [
@@ -225,16 +224,14 @@ function roomChanges(rooms: Values) {
 function deviceRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>): Change[] {
   return [...officeDevices(replica).keys()]
     .filter((id) => !listed.has(deviceTable.entryKey(id)))
-    .flatMap(removalChanges);
+    .map((id) => deviceTable.change(id));
 }
 
 function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>): Change[] {
   const rooms = roomTable.rows(replica).filter(({ value }) => !value.deleted);
-  // Without its mode, a thermostat that is off would start.
-  const thermostats = thermostatTable.rows(replica).filter(({ key }) => key.field !== "mode");
   const removals = [
     ...rooms.map(({ key }) => roomTable.change(key)),
-    ...thermostats.map(({ key }) => thermostatTable.change(key)),
+    ...thermostatTable.rows(replica).map(({ key }) => thermostatTable.change(key)),
     ...calendarTable.rows(replica).map(({ key }) => calendarTable.change(key)),
   ];
   return removals.filter(({ key }) => !listed.has(key));

@@ -5,7 +5,7 @@ import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";
 import { described, textParameter } from "#feature/fields";
 import { type Call, type Operation, operation, Refused } from "#feature/operation";
-import { enteredDeviceChanges, RESERVED_DEVICE_IDS, removalChanges } from "../devices/changes.ts";
+import { enteredDeviceChanges, RESERVED_DEVICE_IDS } from "../devices/changes.ts";
 import { isDeviceIdTaken, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import {
@@ -22,6 +22,7 @@ import {
   newDeviceBody,
 } from "../devices/schemas.ts";
 import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
+import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { findNode } from "../nodes/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -110,7 +111,7 @@ export const deviceWriteOperations: readonly Operation[] = [
       404: NO_SUCH_DEVICE,
     },
     run: ({ params, caller, context }) =>
-      caller.change(removalChanges(knownDevice(context.replica, params.id).id)),
+      caller.change([deviceTable.change(knownDevice(context.replica, params.id).id)]),
   }),
 ];
 

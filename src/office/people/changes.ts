@@ -1,6 +1,7 @@
 // Builds the changes of registered hosts.
 
 import type { Change } from "#base/change";
+import { phoneTable } from "../network/tables.ts";
 import type { RegistrationDocument } from "./schemas.ts";
 
 /**
@@ -9,7 +10,7 @@ import type { RegistrationDocument } from "./schemas.ts";
  */
 export function phoneChange(mac: string, person?: string, code?: string): Change {
   const value = person === undefined ? undefined : { person: person.normalize("NFC").trim(), code };
-  return { key: `phone/${mac}`, value };
+  return phoneTable.change(mac, value);
 }
 
 /** Gives a person's hosts another name. `GET /v1/people/NAME/devices` lists them. */

@@ -2,9 +2,11 @@
 
 import { base64urlnopad } from "@scure/base";
 import type { Change } from "#base/change";
+import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
-import type { PlanPicture, PlanPlace, RoomDocument } from "./schemas.ts";
+import type { PlanPicture, RoomDocument } from "./schemas.ts";
 import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
+import { picturePartTable, pictureTable, roomTable, targetTable } from "./tables.ts";
 import type { KnownRoom } from "./views.ts";
 
 /** In the unit of its kind. Null: no target. */
@@ -16,17 +18,17 @@ type Wanted = number | boolean | null;
  */
 export function targetChange(
   room: string,
-  kind: string,
+  kind: Kind,
   value: Wanted,
   before: Wanted,
   shown?: Wanted,
 ): Change {
   const stored = (wanted: Wanted) => (wanted === null ? null : Number(wanted));
   const from = typeof shown === "number" && shown !== before && { from: shown };
-  return {
-    key: `target/${room}/${kind}`,
-    value: { value: stored(value), before: stored(before), ...from },
-  };
+  return targetTable.change(
+    { room, kind },
+    { value: stored(value), before: stored(before), ...from },
+  );
 }
 
 /** The settings of a room that a person has entered. */
@@ -40,12 +42,7 @@ export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields):
   const { name = given, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);
   const shared = (changed.bookable ?? room.bookable) === false && { bookable: false };
-  return { key: `room/${room.room}`, value: { ...Object.fromEntries(fields), ...shared } };
-}
-
-/** Places a room on the plan of its floor. Without a place, it takes the room off the plan. */
-export function placeChange(room: string, at?: PlanPlace): Change {
-  return { key: `plan/${room}`, value: at };
+  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...shared });
 }
 
 /** Sets the picture of a floor's plan. It replaces the picture in the same slot. */
@@ -55,10 +52,10 @@ export function pictureChanges(picture: PlanPicture, bytes: Uint8Array): Change[
     const data = base64urlnopad.encode(
       bytes.subarray(at * PART_BYTES_MAX, (at + 1) * PART_BYTES_MAX),
     );
-    return { key: `plan-picture-part/${slot}/${at}`, value: { id, data } };
+    return picturePartTable.change({ slot, at }, { id, data });
   });
   const value = { id, floor, type, parts: parts.length };
-  return [...parts, { key: `plan-picture/${slot}`, value }];
+  return [...parts, pictureTable.change(slot, value)];
 }
 
 /**

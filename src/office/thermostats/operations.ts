@@ -11,13 +11,7 @@ import { targetTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { checkVisitorTarget } from "../rooms/targets/targets.ts";
 import { settingsFeature } from "../settings/feature.ts";
-import {
-  comfortCoolingChange,
-  hoursChange,
-  modeChange,
-  presetChange,
-  shownComfortChanges,
-} from "./changes.ts";
+import { presetChange, shownComfortChanges } from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
 import type { Thermostats } from "./thermostats.ts";
 
@@ -62,14 +56,18 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       const next = { ...now, mode: mode ?? now.mode };
       const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
       const changes: Change[] = [];
-      if (mode !== undefined) changes.push(modeChange(room, mode));
+      if (mode !== undefined) changes.push(thermostatTable.change({ room, field: "mode" }, mode));
       if (comfort !== undefined)
         changes.push(...shownComfortChanges(next, comfort, preset ? null : before));
-      if (comfort_cooling !== undefined) changes.push(comfortCoolingChange(room, comfort_cooling));
+      if (comfort_cooling !== undefined)
+        changes.push(thermostatTable.change({ room, field: "comfort_cooling" }, comfort_cooling));
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
-      if (hours === null) changes.push(hoursChange(room, undefined));
-      if (hours) changes.push(hoursChange(room, patchHours(now.hours, hours, context)));
+      if (hours === null) changes.push(thermostatTable.change({ room, field: "hours" }, undefined));
+      if (hours)
+        changes.push(
+          thermostatTable.change({ room, field: "hours" }, patchHours(now.hours, hours, context)),
+        );
 
       await caller.change(changes);
       return thermostatOf(room, thermostats);

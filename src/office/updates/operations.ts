@@ -1,11 +1,13 @@
 import { newId } from "#base/text/readable-id";
 import { meets } from "#feature/caller";
 import { type Operation, operation, Refused } from "#feature/operation";
+import { ONLY } from "#mesh/tables/keys";
 import { nodesFeature } from "../nodes/feature.ts";
 import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
-import { cancelChanges, restartChange, resumeChanges, updateChange } from "./changes.ts";
+import { cancelChanges, restartChange, resumeChanges } from "./changes.ts";
 import { rolloutBody, type UpdatesDocument, updatesSchema } from "./schemas.ts";
 import { rolloutVersion } from "./shared/rollout-version.ts";
+import { updateTable } from "./tables.ts";
 import type { Updates } from "./updates.ts";
 import { withoutLogs } from "./views.ts";
 
@@ -33,7 +35,9 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     returns: updatesSchema,
     answers: { 202: "The rollout has started." },
     run: async ({ body, caller, context: { random } }, running) => {
-      await caller.change([updateChange(body.version, newId("update", random))]);
+      await caller.change([
+        updateTable.change(ONLY, { version: body.version, round: newId("update", random) }),
+      ]);
       return running.document();
     },
   }),

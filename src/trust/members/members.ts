@@ -11,9 +11,8 @@ import { type Operation, operation, Refused } from "#feature/operation";
 import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ONLY } from "#mesh/tables/keys";
-import { deviceChange, successorChange } from "#office/devices/changes";
 import { officeDevices } from "#office/devices/devices";
-import { deviceTable } from "#office/devices/tables";
+import { deviceTable, successorTable } from "#office/devices/tables";
 import { lastHistoryChange } from "#office/history/exchange/publisher";
 import { nodeName, nodeRoom } from "#office/nodes/nodes";
 import { nodeTable, piTable } from "#office/nodes/tables";
@@ -150,7 +149,7 @@ function handOver(replica: Replica, { id, name, room }: Member, successor: NodeI
   );
   return [
     ...(name === null ? [] : [piTable.change(successor, { name, room: room ?? undefined })]),
-    ...unadopted.map((device) => deviceChange(device.id, device.settings)),
-    successorChange(id, successor),
+    ...unadopted.map((device) => deviceTable.change(device.id, device.settings)),
+    successorTable.change(id, successor),
   ];
 }

@@ -1,4 +1,5 @@
 // The office whose pages the layout test visits: the real features, in a good or a bad state.
+
 import type { TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -6,8 +7,9 @@ import { historyFeature } from "#office/history/feature";
 import { labelChange } from "#office/network/changes";
 import { phoneChange } from "#office/people/changes";
 import { reportFeature } from "#office/report/feature";
-import { placeChange, roomChange, targetChange } from "#office/rooms/changes";
-import { modeChange } from "#office/thermostats/changes";
+import { roomChange, targetChange } from "#office/rooms/changes";
+import { placeTable } from "#office/rooms/tables";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { serve } from "../../support/api-harness.ts";
 import { type Bearer, MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { TARGET_RULE } from "../../support/office-changes.ts";
@@ -105,7 +107,7 @@ async function furnish([lab, reception, meeting]: Pis, names: Names): Promise<vo
   const [heater, lamp, thermometer] = names.devices;
   const platform = "simulated_switch";
   await lab.addDevices({ actuators: [{ id: "heater", name: heater, kind: "heating", platform }] });
-  await lab.change([modeChange("lab", "heat")]);
+  await lab.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await reception.addDevices({ actuators: [{ id: "lamp", name: lamp, kind: "light", platform }] });
   await meeting.addDevices({ sensors: [{ id: "air", name: thermometer, platform: "push" }] });
 
@@ -119,7 +121,7 @@ async function furnish([lab, reception, meeting]: Pis, names: Names): Promise<vo
 
   await lab.change([
     ...ROOMS.map((room, at) => roomChange({ room }, { name: names.rooms[at] })),
-    ...ROOMS.map((room, at) => placeChange(room, { x: 0.2 + at * 0.3, y: 0.2 + at * 0.25 })),
+    ...ROOMS.map((room, at) => placeTable.change(room, { x: 0.2 + at * 0.3, y: 0.2 + at * 0.25 })),
     TARGET_RULE,
   ]);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { ServedPlug } from "../../support/fakes/plug-network.ts";
 import { FakePlug } from "../../support/fakes/plugs.ts";
 import { threeRooms } from "../../support/three-rooms.ts";
@@ -23,7 +23,7 @@ test("a plug of three Pis follows the target, and is off soon after kill -9 of a
   const path = `${first.api}/v1/targets/lab/temperature`;
   const reply = await fetch(path, { ...target, body: JSON.stringify({ value: 22 }) });
   assert.ok(reply.ok, await reply.text());
-  await first.change([modeChange("lab", "heat")]);
+  await first.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await until("the plug is on", async () => plug.isOn);
   await Promise.all(rooms.nodes.map((node) => node.end("SIGKILL")));
   await until("the plug is off", async () => !plug.isOn);

@@ -9,8 +9,8 @@ import type { Feature } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { AnswerDocument } from "#office/ask/schemas";
-import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
+import { calendarTable } from "#office/calendars/tables";
 import { recordOfFault } from "#office/nodes/fault-record";
 import { faultsTable, nodeTable } from "#office/nodes/tables";
 import type { HealthDocument } from "#office/status/schemas";
@@ -52,7 +52,7 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
   for (const pi of office.pis) {
     pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
   }
-  await lab.change([calendarChange("hall", "https://calendar.example/hush")]);
+  await lab.change([calendarTable.change({ room: "hall" }, "https://calendar.example/hush")]);
   shed.kill();
   await office.run(30 * SECOND_MS);
 
@@ -71,7 +71,7 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
   assert.equal((await lab.call<HealthDocument>("GET /v1/health")).status, "ok", "this Pi works");
 
   await shed.start();
-  await lab.change([calendarChange("hall", undefined)]);
+  await lab.change([calendarTable.change({ room: "hall" }, undefined)]);
   await office.run(30 * SECOND_MS);
   assert.deepEqual(await alertsAt(hall), []);
 });

@@ -9,8 +9,8 @@ import type { ProblemType } from "#base/problems/problem-types";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import type { AlertDocument } from "#office/alerts/schemas";
-import { calendarChange } from "#office/calendars/changes";
-import { deviceChange, passwordChange } from "#office/devices/changes";
+import { calendarTable } from "#office/calendars/tables";
+import { deviceTable, passwordTable } from "#office/devices/tables";
 import { settingsFeature } from "#office/settings/feature";
 import { addressOf, FakeAir, lockedThermometer, thermometer } from "../../support/fakes/radio.ts";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/fakes/zigbee.ts";
@@ -116,9 +116,9 @@ test("a Bluetooth sensor runs down, falls silent, and has another key", async (c
 
   sends(() => lockedThermometer(mac, 21, key, ++counter))();
   await listed(["bluetooth-key-missing"]);
-  await lab.change([passwordChange("desk", "0".repeat(32))]);
+  await lab.change([passwordTable.change("desk", "0".repeat(32))]);
   await listed(["bluetooth-key-wrong"]);
-  await lab.change([passwordChange("desk", key)]);
+  await lab.change([passwordTable.change("desk", key)]);
   await listed([]);
 });
 
@@ -142,7 +142,7 @@ test("a plug is silent, replaced, locked, welded, overloaded and set wrongly", a
   const swap = () => office.lan.swap(ADDRESS, "192.0.2.51");
   await comesAndGoes(["device-address-taken"], swap, swap);
 
-  const enter = (password: string) => () => lab.change([passwordChange("fan", password)]);
+  const enter = (password: string) => () => lab.change([passwordTable.change("fan", password)]);
   await comesAndGoes(["device-password-wrong"], enter("guess"), enter("secret"));
 
   plug.fault = "locked";
@@ -171,7 +171,7 @@ test("a Zigbee sensor lacks a broker, its announcement, its gateway and the brok
     return { ...share, connect: () => (account().url === "" ? withoutUrl : share).connect() };
   };
   const settings = { platform: "mqtt_sensor", name: "Desk", pi: lab.host.id, room: "lab" };
-  await lab.change([deviceChange("desk", { ...settings, discovery_id: zigbeeId(1) })]);
+  await lab.change([deviceTable.change("desk", { ...settings, discovery_id: zigbeeId(1) })]);
   await listed(["device-needs-broker"]);
 
   await lab.setOffice({ mqtt: { url: broker.url } });
@@ -207,7 +207,7 @@ test("a calendar's server fails", async (context) => {
   };
 
   const { port } = server.address() as AddressInfo;
-  await lab.change([calendarChange("lab", `http://127.0.0.1:${port}/lab.ics`)]);
+  await lab.change([calendarTable.change({ room: "lab" }, `http://127.0.0.1:${port}/lab.ics`)]);
   await until("the calendar to fail", isListed("calendar-failing"));
   status = 200;
   await until("the calendar to work", isListed(""));

@@ -3,14 +3,14 @@ import test, { type TestContext } from "node:test";
 import { fault } from "#base/problems/fault";
 import { err, ok } from "#base/result";
 import { HOUR_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
-import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
 import type { Booking, FeedRequest } from "#office/calendars/feed/messages";
 import type { BookingsDocument } from "#office/calendars/schemas";
+import { calendarTable } from "#office/calendars/tables";
 import { historyFeature } from "#office/history/feature";
 import { bookingsTable } from "#office/rooms/bookings";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { pattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
@@ -50,7 +50,7 @@ async function withCalendar(context: TestContext, count: number, bookings: reado
     await office.run(12 * SECOND_MS);
   };
   await goTo(9);
-  await any().change([calendarChange("lab", ADDRESS)]);
+  await any().change([calendarTable.change({ room: "lab" }, ADDRESS)]);
   await office.run(12 * SECOND_MS);
   const shown = async () => (await any().call<BookingsDocument[]>("GET /v1/bookings"))[0];
   const rows = () => bookingsTable.rows(any().context.replica);
@@ -89,7 +89,7 @@ test("one Pi fetches and writes only news; a failure and a failover keep the boo
   await goTo(24);
   assert.deepEqual([(await shown())?.bookings, (await shown())?.problem], [[], undefined]);
   assert.deepEqual([fetching(), problem()], [running().slice(1), []]);
-  await any().change([calendarChange("lab", undefined)]);
+  await any().change([calendarTable.change({ room: "lab" }, undefined)]);
   await office.run(6 * SECOND_MS);
   assert.deepEqual([await shown(), fetching()], [undefined, []]);
 });
@@ -142,7 +142,10 @@ test("titles are shared only while they are turned on, and no answer has the add
   for (const path of ["bookings", "audit-log", "nodes", "settings"]) {
     assert.doesNotMatch(JSON.stringify(await any().call(`GET /v1/${path}`)), /hush/, path);
   }
-  await assert.rejects(any().change([calendarChange("lab", "file:///hush")]), /webcal:\/\/\.$/);
+  await assert.rejects(
+    any().change([calendarTable.change({ room: "lab" }, "file:///hush")]),
+    /webcal:\/\/\.$/,
+  );
   const check = any().call("POST /v1/calendars/check", { address: ADDRESS }, { ip: "192.0.2.9" });
   await assert.rejects(check, /not allowed/);
 });
@@ -207,7 +210,7 @@ test("a booking warms the room with an early start, but a long one not all night
   await any().addDevices({
     actuators: [{ platform: "relay", pin: 17, name: "heater", kind: "heating" }],
   });
-  await any().change([modeChange("lab", "heat")]);
+  await any().change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   const aimAt = async (hour: number) => {
     any().measure(19);
     await goTo(hour);

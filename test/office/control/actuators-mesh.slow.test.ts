@@ -8,7 +8,7 @@ import type { ActuatorView } from "#office/control/actuator-views";
 import { controlFeature } from "#office/control/feature";
 import { explainInEnglish } from "#office/control/shared/actuator-reason";
 import { roomsFeature } from "#office/rooms/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
 import { faultsOf, problemPattern } from "../../support/problems.ts";
 
@@ -39,7 +39,7 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
   assert.deepEqual(seenBy(desk).reason, { type: "thermostat-off" });
   lab.measure(18);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([modeChange("lab", "heat")]);
+  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");
 
@@ -182,7 +182,7 @@ test("the minimum off time holds after a restart", async (context) => {
   ]);
   lab.measure(18);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([modeChange("lab", "heat")]);
+  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await office.run(6 * MINUTE_MS);
   assert.equal(heater.state, "on");
   lab.kill();
@@ -225,7 +225,7 @@ test("a heater is off when the Pi with the only sensor dies, and says so", async
   const window = await office.add("window-2", "window");
   window.measure(18, { room: "lab" });
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([modeChange("lab", "heat")]);
+  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await office.run(30 * SECOND_MS);
   assert.equal(heater.state, "on");
   window.kill();
@@ -242,7 +242,7 @@ test("a heater follows the other sensor of its room when a Pi with one dies", as
     if (window.host.process !== undefined) window.measure(value, { room: "lab" });
   };
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([modeChange("lab", "heat")]);
+  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   measure(18);
   await office.run(30 * SECOND_MS);
   assert.equal(heater.state, "on");
@@ -259,7 +259,7 @@ test("a heater follows the other sensor of its room when a Pi with one dies", as
 test("a heater goes off when a Pi's entry has an impossible value", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
-  await desk.change([modeChange("lab", "heat")]);
+  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   lab.measure(18);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");

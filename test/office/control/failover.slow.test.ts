@@ -4,9 +4,8 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument, SwitchEventDocument } from "#office/control/schemas";
 import { switchEventTable } from "#office/control/tables";
 import { actuatorTable } from "#office/devices/actuators/tables";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { lastReadings } from "#office/devices/stored-readings";
-import { sampleTable } from "#office/devices/tables";
+import { deviceTable, sampleTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
 import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { ServedPlug } from "../../support/fakes/plug-network.ts";
@@ -67,9 +66,11 @@ test("a restart and a changed setting neither interrupt a run nor make it longer
   await run(5 * SECOND_MS);
   await lab.start();
   await run(2 * MINUTE_MS);
-  await desk.change([deviceChange("heater", { ...settings, pi: lab.host.id, min_run_time: "1s" })]);
+  await desk.change([
+    deviceTable.change("heater", { ...settings, pi: lab.host.id, min_run_time: "1s" }),
+  ]);
   await run(2 * MINUTE_MS);
-  await desk.change([deviceChange("heater", { ...settings, pi: desk.host.id, room: "lab" })]);
+  await desk.change([deviceTable.change("heater", { ...settings, pi: desk.host.id, room: "lab" })]);
   await run(2 * MINUTE_MS);
   assert.deepEqual(plug.changes, ["on"]);
   await runUntil("off", 2 * MINUTE_MS);
@@ -115,7 +116,7 @@ test("in a partitioned office both halves show the plug's state, and manual off 
 
 test("a removed plug is switched off and released, and its entries go", async (context) => {
   const { office, plug, lab, desk } = await heatedByPlug(context, "tasmota");
-  await desk.change(removalChanges("heater"));
+  await desk.change([deviceTable.change("heater")]);
   await office.run(10 * SECOND_MS);
   assert.deepEqual([plug.isOn, plug.tasmota.pulseS], [false, 0]);
   assert.deepEqual(await desk.call("GET /v1/actuators"), []);

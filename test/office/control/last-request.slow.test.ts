@@ -5,9 +5,9 @@ import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
 import type { ActuatorDocument } from "#office/control/schemas";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import { roomsFeature } from "#office/rooms/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS } from "./plug-office.ts";
@@ -45,10 +45,12 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   const shown = async (pi: MemoryPi = desk) =>
     (await pi.call<ActuatorDocument[]>("GET /v1/actuators"))[0] ?? assert.fail();
   // A room loses its mode when its last heater moves out.
-  const modes = ["lab", "desk"].map((room) => modeChange(room, "heat"));
+  const modes = ["lab", "desk"].map((room) =>
+    thermostatTable.change({ room, field: "mode" }, "heat"),
+  );
   const edit = (changed: object) =>
     desk.change([
-      deviceChange("heater", { ...settings, pi: lab.host.id, ...changed }),
+      deviceTable.change("heater", { ...settings, pi: lab.host.id, ...changed }),
       ...("room" in changed ? modes : []),
     ]);
   /** A power cut of all Pis, after which their clocks have moved by this much. */

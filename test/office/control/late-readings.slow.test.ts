@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { addressOf, thermometer } from "../../support/fakes/radio.ts";
 import { announceZigbee, ZIGBEE_MODELS } from "../../support/fakes/zigbee.ts";
@@ -64,7 +64,7 @@ async function officeWith(context: TestContext, settings: { readonly platform: s
   const [desk = assert.fail()] = office.pis;
   announceZigbee(office.broker, 1, "air", ZIGBEE_MODELS.thermometer);
   await desk.change([
-    deviceChange("air", { name: "Air", pi: desk.host.id, room: "lab", ...settings }),
+    deviceTable.change("air", { name: "Air", pi: desk.host.id, room: "lab", ...settings }),
   ]);
 
   const reportCold = async () => {

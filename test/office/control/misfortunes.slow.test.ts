@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument } from "#office/control/schemas";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
+import { deviceTable } from "#office/devices/tables";
 import { simRemoval } from "../../simulator/trust.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { problemPattern } from "../../support/problems.ts";
@@ -40,7 +40,7 @@ test("a plug that its own Pi can't reach is failing, and works after a move to a
   lab.reachesPlugs = false;
   await run(15 * SECOND_MS);
   assert.deepEqual([await listed(), (await shown()).state], ["failing", null]);
-  await desk.change([deviceChange("heater", { ...settings, pi: desk.host.id, room: "lab" })]);
+  await desk.change([deviceTable.change("heater", { ...settings, pi: desk.host.id, room: "lab" })]);
   await run(3 * MINUTE_MS);
   assert.deepEqual([await listed(), plug.changes], ["ok", ["on"]]);
 });
@@ -148,7 +148,7 @@ test("a plug that is removed while its Pi is off is switched off and released", 
   const { office, plug, lab, desk } = await heatedByPlug(context, "tasmota");
   lab.kill();
   await office.run(40 * SECOND_MS);
-  await desk.change(removalChanges("heater"));
+  await desk.change([deviceTable.change("heater")]);
   await office.run(5 * SECOND_MS);
   await lab.start();
   await office.run(2 * PAUSE_MS);

@@ -5,7 +5,7 @@ import { BY_MQTT } from "#feature/author";
 import { controlFeature } from "#office/control/feature";
 import type { ActuatorDocument } from "#office/control/schemas";
 import { roomsFeature } from "#office/rooms/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import type { PlugModel, PlugOptions } from "../../support/fakes/plugs.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -39,7 +39,7 @@ export async function heatedByPlug(test: TestContext, model: PlugModel, options:
   // The room stays at 17 °C. With a higher target, the first maximum run time would limit the
   // heater.
   desk.use(roomsFeature).targets.set("lab", "temperature", 19, BY_MQTT);
-  await desk.change([modeChange("lab", "heat")]);
+  await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
 
   const nowMs = () => office.world.scheduler.nowMs;
   /** The document from which a Pi's page shows the heater. */

@@ -6,7 +6,7 @@ import { localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { RULE_DAYS } from "#config/shared/advice-rule";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { SwitchEventDocument } from "#office/control/schemas";
-import { hoursChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { faultsOf } from "../../support/problems.ts";
 
@@ -63,7 +63,9 @@ test("a light keeps its days in the office's zone, its room's hours and holidays
   assert.equal(await stateAfter({ rules: { lamp } }), "off");
   assert.equal(await stateAfter({ office: { time_zone: zone }, week: each("closed") }), "on");
   assert.equal(await stateAfter({ rules: { lamp: { hours: "working" } } }), "off");
-  await pi.change([hoursChange("lab", each("00:00-24:00") as WrittenHours)]);
+  await pi.change([
+    thermostatTable.change({ room: "lab", field: "hours" }, each("00:00-24:00") as WrittenHours),
+  ]);
   assert.equal(await stateAfter({}), "on");
   assert.equal(await stateAfter({ week: { holidays: [date] } }), "off");
   const switchEvents = await pi.call<SwitchEventDocument[]>("GET /v1/actuators/lab/lamp/events");

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
+import { deviceTable } from "#office/devices/tables";
 import "#firmware-bridge/mqtt/sensor";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "../../support/fakes/zigbee.ts";
 import { ZigbeeDevice } from "../../support/fakes/zigbee-devices.ts";
@@ -21,8 +21,8 @@ export async function labWithThermometer(context: TestContext, sensor: object, p
   const limits = { max_run_time: "7d", min_run_time: "0s", min_off_time: "0s" };
   const relay = { platform: "relay", pin: 17, kind: "heating", ...limits };
   await lab.change([
-    deviceChange("air", { platform: "bluetooth", name: "Air", ...here, ...sensor }),
-    deviceChange("heater", { name: "Heater", ...here, ...relay }),
+    deviceTable.change("air", { platform: "bluetooth", name: "Air", ...here, ...sensor }),
+    deviceTable.change("heater", { name: "Heater", ...here, ...relay }),
   ]);
   await office.run(20 * SECOND_MS);
   await lab.call("PUT /v1/targets/lab/temperature", { value: 21 });

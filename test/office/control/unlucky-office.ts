@@ -7,9 +7,9 @@ import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
 import { Refused } from "#feature/operation";
 import { controlFeature } from "#office/control/feature";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import { roomsFeature } from "#office/rooms/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { MODELS } from "./plug-office.ts";
 
@@ -70,7 +70,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
   await lab.addDevices({ actuators: [relay, ...plugs.map(({ settings }) => settings)] });
   // The rooms stay at 17 °C. With a higher target, limited heaters would seldom run.
   for (const room of ROOMS) lab.use(roomsFeature).targets.set(room, "temperature", 19, BY_MQTT);
-  const modes = ROOMS.map((room) => modeChange(room, "heat"));
+  const modes = ROOMS.map((room) => thermostatTable.change({ room, field: "mode" }, "heat"));
   await lab.change(modes);
   await office.run(20 * SECOND_MS);
 
@@ -179,7 +179,7 @@ export async function playMisfortunes(test: TestContext, seed: number, spanMs: M
         min_run_time: choose(["0s", "1s"]),
       };
       // A room loses its mode when its last heater moves out.
-      return pi.change([deviceChange(id, { ...settings, ...changed }), ...modes]);
+      return pi.change([deviceTable.change(id, { ...settings, ...changed }), ...modes]);
     },
   };
 

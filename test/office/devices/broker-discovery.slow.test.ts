@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { deviceTable } from "#office/devices/tables";
 import { faultsOf } from "../../support/problems.ts";
 import "#firmware-bridge/mqtt/offers";
 import "#firmware-bridge/mqtt/sensor";
 import "#firmware-bridge/mqtt/switch";
 import { SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument } from "#office/control/schemas";
-import { deviceChange } from "#office/devices/changes";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { withChannel } from "#office/devices/shared/calibration";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -26,7 +26,7 @@ async function twoPis(context: TestContext) {
   const adopt = (discoveredDevices: readonly DiscoveredDeviceDocument[]) =>
     lab.change(
       discoveredDevices.flatMap(({ id, settings }) =>
-        settings ? deviceChange(id, { ...settings, room: "lab" }) : [],
+        settings ? deviceTable.change(id, { ...settings, room: "lab" }) : [],
       ),
     );
   const addBroker = () => lab.setOffice({ mqtt: { url: "mqtt://broker" } });
@@ -73,7 +73,7 @@ test("the room follows the channel that somebody chooses, and a lost one is a pr
   const { id, settings } = discoveredDevices[0] ?? assert.fail();
   const choose = (name: string) =>
     lab.change([
-      deviceChange(
+      deviceTable.change(
         id,
         withChannel({ ...(settings ?? assert.fail()), room: "lab" }, "temperature", name),
       ),

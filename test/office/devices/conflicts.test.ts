@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
 import { EXAMPLE_KEY } from "#feature/fields";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { devicesFeature } from "#office/devices/feature";
 import { PINS } from "#office/devices/pins";
 import type { DeviceDocument, PinDocument } from "#office/devices/schemas";
+import { deviceTable } from "#office/devices/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const MOTION = { platform: "gpio", kind: "motion", pin: 17 };
@@ -24,7 +24,7 @@ async function twoPis(context: TestContext) {
 }
 
 function on(pi: MemoryPi, name: string, settings: object) {
-  return deviceChange(name, { platform: "", name, pi: pi.host.id, ...settings });
+  return deviceTable.change(name, { platform: "", name, pi: pi.host.id, ...settings });
 }
 
 /** The reason why a Pi refuses these devices, named a, b and c, or "none". It stores nothing. */
@@ -138,7 +138,7 @@ test("of two devices that got one pin during a partition, the Pi opens one", asy
   assert.equal(heater?.state, "failing");
   assert.match(heater.problem ?? "", /"fan" already uses the same pin/);
 
-  await hall.change(removalChanges("fan"));
+  await hall.change([deviceTable.change("fan")]);
   await office.run(3 * SECOND_MS);
   assert.deepEqual(
     served().map(({ id }) => id),

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
-import { deviceChange, removalChanges, successorChange } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { calibrated } from "#office/devices/shared/calibration";
+import { deviceTable, successorTable } from "#office/devices/tables";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
@@ -28,23 +28,23 @@ test("a sensor is added, moved, calibrated and removed through another Pi", asyn
     await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value });
     await settle();
   };
-  await hall.change([deviceChange("air", desk)]);
+  await hall.change([deviceTable.change("air", desk)]);
   await settle();
   await push(21);
   assert.deepEqual(await readings(), ["air lab-pi/Desk lab 21"]);
 
   const moved = { ...desk, room: "attic" };
-  await hall.change([deviceChange("air", moved)]);
+  await hall.change([deviceTable.change("air", moved)]);
   await settle();
   assert.deepEqual(await readings(), ["air lab-pi/Desk attic 21"]);
 
   const corrected = calibrated(moved, "temperature", { shown: 21, reference: 20.5 });
-  await hall.change([deviceChange("air", corrected)]);
+  await hall.change([deviceTable.change("air", corrected)]);
   await settle();
   await push(23);
   assert.deepEqual(await readings(), ["air lab-pi/Desk attic 22.5"]);
 
-  await hall.change(removalChanges("air"));
+  await hall.change([deviceTable.change("air")]);
   await settle();
   assert.deepEqual([await devices(), await readings()], [[], []]);
   await assert.rejects(push(21), /no push sensor/);
@@ -52,11 +52,13 @@ test("a sensor is added, moved, calibrated and removed through another Pi", asyn
 
 test("a Pi that replaces another one serves its devices", async (context) => {
   const { office, lab, hall, settle, devices } = await twoPis(context);
-  await hall.change([deviceChange("air", { platform: "push", name: "Desk", pi: lab.host.id })]);
+  await hall.change([
+    deviceTable.change("air", { platform: "push", name: "Desk", pi: lab.host.id }),
+  ]);
   lab.kill();
   await office.run(30 * SECOND_MS);
   assert.equal((await devices())[0]?.state, "offline");
-  await hall.change([successorChange(lab.host.id, hall.host.id)]);
+  await hall.change([successorTable.change(lab.host.id, hall.host.id)]);
   await settle();
   assert.equal((await devices())[0]?.served_by, hall.host.id);
   await hall.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 21 });

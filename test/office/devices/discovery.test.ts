@@ -2,14 +2,13 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { I2cError } from "#firmware-bridge/buses/i2c/port";
-import { deviceChange, removalChanges, successorChange } from "#office/devices/changes";
 import { idOfDiscovered } from "#office/devices/discovered-devices";
 import type {
   DeviceDocument,
   DeviceSettings,
   DiscoveredDeviceDocument,
 } from "#office/devices/schemas";
-import { discoveredTable } from "#office/devices/tables";
+import { deviceTable, discoveredTable, successorTable } from "#office/devices/tables";
 import { RegisterChip } from "../../support/fakes/i2c.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { faultsOf } from "../../support/problems.ts";
@@ -73,7 +72,7 @@ test("a removed sensor is new again, with a value only while somebody looks", as
   const { office, lab, hall, found } = await twoPis(t);
   plugInProbe(lab);
   assert.deepEqual(await found(), []);
-  await hall.change(removalChanges(`w1-${PROBE}`));
+  await hall.change([deviceTable.change(`w1-${PROBE}`)]);
   const [probe] = await found();
   assert.deepEqual([probe?.id, probe?.pi], [`w1-${PROBE}`, lab.host.id]);
   assert.deepEqual(probe?.values, [{ kind: "temperature", value: 21.5, unit: "degC" }]);
@@ -104,7 +103,7 @@ test("a thermometer keeps its id on another Pi, and an adopted one its settings"
   await move(lab, hall);
   assert.deepEqual(await devices(), [`${id} hall ok`]);
   const own = { ...((await settings())[id] ?? assert.fail()), offsets: { temperature: -1 } };
-  await hall.change([deviceChange(id, own)]);
+  await hall.change([deviceTable.change(id, own)]);
   const [moved] = await move(hall, lab);
   assert.deepEqual([moved?.id, moved?.settings], [id, { ...own, pi: lab.host.id }]);
 });
@@ -116,9 +115,12 @@ test("a Pi that replaces another one opens each chip once, under its old id", as
   const id = idOfDiscovered(lab.host.id, "i2c-1 0x76");
   const unadopted = (await settings())[id] ?? assert.fail();
   lab.kill();
-  await hall.change([deviceChange(id, unadopted), successorChange(lab.host.id, hall.host.id)]);
+  await hall.change([
+    deviceTable.change(id, unadopted),
+    successorTable.change(lab.host.id, hall.host.id),
+  ]);
   assert.deepEqual(await settings(), { [id]: { ...unadopted, pi: hall.host.id } });
-  await hall.change(removalChanges(id));
+  await hall.change([deviceTable.change(id)]);
   const fresh = (await found()).filter(({ pi }) => pi === hall.host.id);
   assert.deepEqual([await settings(), fresh.map(({ what }) => what)], [{}, ["BME280"]]);
 });
@@ -238,5 +240,5 @@ test("no two devices can name one thermometer", async (t) => {
   plugInProbe(lab);
   await found();
   const again = { platform: "w1", name: "Fridge", pi: lab.host.id, id: PROBE };
-  await assert.rejects(hall.change([deviceChange("fridge", again)]), /already uses 28-/);
+  await assert.rejects(hall.change([deviceTable.change("fridge", again)]), /already uses 28-/);
 });

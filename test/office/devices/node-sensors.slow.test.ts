@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { removalChanges } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
+import { deviceTable } from "#office/devices/tables";
 import type { SelfDocument } from "#office/status/schemas";
 import { devicesOf } from "../../support/devices.ts";
 import { RealOffice } from "../../support/real-office.ts";
@@ -40,7 +40,7 @@ test("a sensor without its bus says what to do, on every Pi, until it is removed
   assert.match(await lab.text("/v1/alerts"), /"name":"air".*I2C bus \/dev\/i2c-29/);
   assert.match(maps(), NATIVE);
 
-  await desk.change(removalChanges("lab-air"));
+  await desk.change([deviceTable.change("lab-air")]);
   assert.equal(await air(), undefined);
   await until(
     "its Pi has closed it",

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
-import { pushedTable } from "#office/devices/tables";
+import { deviceTable, pushedTable } from "#office/devices/tables";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
@@ -14,7 +13,9 @@ async function threePis(context: TestContext) {
   const hall = await office.add("hall-pi", "hall");
   const attic = await office.add("attic-pi", "attic");
   await office.run(5 * SECOND_MS);
-  await lab.change([deviceChange("air", { platform: "push", name: "Desk", pi: lab.host.id })]);
+  await lab.change([
+    deviceTable.change("air", { platform: "push", name: "Desk", pi: lab.host.id }),
+  ]);
   await office.run(3 * SECOND_MS);
 
   const push = async (pi: MemoryPi, kind: string, value: number | boolean, more = {}) => {
@@ -99,7 +100,7 @@ test("people at a door are counted once, whichever Pi is told", async (context) 
 test("a removed push sensor leaves nothing on the Pis that took its readings", async (context) => {
   const { office, lab, hall, push, readings } = await threePis(context);
   await push(hall, "temperature", 21);
-  await lab.change(removalChanges("air"));
+  await lab.change([deviceTable.change("air")]);
   await office.run(5 * SECOND_MS);
   assert.deepEqual(await readings(), []);
   assert.equal(pushedTable.rows(lab.context.replica).length, 0);

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
 import type { DeviceDocument } from "#office/devices/schemas";
-import { sampleTable } from "#office/devices/tables";
+import { deviceTable, sampleTable } from "#office/devices/tables";
 import { newReadings } from "#office/history/readings";
 import { roomsFeature } from "#office/rooms/feature";
 import type { ReadingDocument } from "#office/rooms/schemas";
@@ -16,7 +15,7 @@ async function lab(context: TestContext, first: object = {}) {
   const pi = await office.add("lab-pi", "lab");
   const set = async (more: object) => {
     const settings = { platform: "push", name: "Box", pi: pi.host.id, ...more };
-    await pi.change([deviceChange("box", settings)]);
+    await pi.change([deviceTable.change("box", settings)]);
     await office.run(SECOND_MS);
   };
   await set(first);

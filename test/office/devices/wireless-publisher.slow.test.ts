@@ -7,12 +7,11 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { PlatformDeps } from "#firmware-bridge/sensors/platform";
 import type { Reception } from "#firmware-bridge/wireless/wireless-sensor";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { officeDevices } from "#office/devices/devices";
 import { devicesFeature } from "#office/devices/feature";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { readingsIn, sampleRows } from "#office/devices/stored-readings";
-import { sampleTable, sharedSamplesTable } from "#office/devices/tables";
+import { deviceTable, sampleTable, sharedSamplesTable } from "#office/devices/tables";
 import { newReadings } from "#office/history/readings";
 import { roomsFeature } from "#office/rooms/feature";
 import { sensorsFeature } from "#office/sensors/feature";
@@ -38,7 +37,7 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
   await office.run(5 * SECOND_MS);
   const [home = assert.fail()] = office.pis;
   const settings = { platform: "simulated", name: "Box", pi: home.host.id, room: "lab" };
-  await home.change(ids.map((id) => deviceChange(id, settings)));
+  await home.change(ids.map((id) => deviceTable.change(id, settings)));
   await office.run(2 * SECOND_MS);
   for (const pi of office.pis) await pi.use(sensorsFeature).sensors.settled();
   const device = officeDevices(home.context.replica).get("box") ?? assert.fail();
@@ -186,8 +185,8 @@ test("slow values of many sensors share entries, which follow a move and a remov
   const rows = () => [...reader.context.replica.origins()].flatMap(sampleRows);
   assert.equal(rows().flatMap(({ entry }) => readingsIn(entry)).length, 50);
   assert.ok(rows().length <= 7, `${rows().length} entries`);
-  await reader.change(ids.slice(1).flatMap(removalChanges));
-  await reader.change([deviceChange("box", { ...settings, room: "hall" })]);
+  await reader.change(ids.slice(1).map((id) => deviceTable.change(id)));
+  await reader.change([deviceTable.change("box", { ...settings, room: "hall" })]);
   assert.equal(shown("temperature"), undefined);
   await office.run(11 * SECOND_MS);
   assert.equal(rows().flatMap(({ entry }) => readingsIn(entry)).length, 1);
@@ -232,7 +231,7 @@ test("a Pi moves its sensors together when others have left gaps in its entries"
 
   const leaving = entries().flatMap(({ value }) => value.samples.slice(3).map((one) => one.sensor));
   const staying = entries().flatMap(({ value }) => value.samples.slice(0, 3));
-  await first.change(leaving.flatMap((id) => removalChanges(id)));
+  await first.change(leaving.flatMap((id) => [deviceTable.change(id)]));
   for (const value of [21, 22, 23]) await measure(value);
 
   assert.equal(entries().length, 1);

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { alertsFeature } from "#office/alerts/feature";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { devicesFeature } from "#office/devices/feature";
+import { deviceTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
 import { SERIES_PER_ORIGIN_MAX } from "#office/history/storage/series-index";
 import { hasPlaceForDoors } from "#office/rooms/door-counter";
@@ -21,7 +21,9 @@ async function threePis(context: TestContext) {
   const attic = await add("attic");
   await office.run(5_000);
   const place = async (id: string, pi: MemoryPi, more: object = {}) => {
-    await attic.change([deviceChange(id, { platform: "push", name: id, pi: pi.host.id, ...more })]);
+    await attic.change([
+      deviceTable.change(id, { platform: "push", name: id, pi: pi.host.id, ...more }),
+    ]);
     await office.run(1_000);
   };
   return { office, lab, hall, attic, place };
@@ -52,7 +54,7 @@ test("a device has one series over rooms and Pis, also after its first Pi was re
   const query = "device=desk&kind=temperature";
   assert.deepEqual(await values(attic, query), [20, 15, 24], "another Pi's lie does not count");
   hall.host.process?.node.write(...simRemoval(lab.host.id), "durable");
-  await attic.change(removalChanges("desk"));
+  await attic.change([deviceTable.change("desk")]);
   await office.run(5_000);
   assert.ok(attic.context.replica.isRetired(lab.host.id));
   assert.deepEqual((await values(attic, query)).slice(0, 3), [20, 15, 24]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import { labelChange } from "#office/network/changes";
 import { hostTable } from "#office/network/tables";
 import { phoneChange } from "#office/people/changes";
@@ -124,7 +124,7 @@ test("given names come first, and only administrators get personal ones", async 
   await pi.change([
     labelChange(add(11, "BRW0001").mac, { name: "Printer" }),
     phoneChange(add(21, "Work-MacBook").mac, "Ana"),
-    deviceChange("kettle", { ...settings, name: "Kettle", pi: pi.host.id }),
+    deviceTable.change("kettle", { ...settings, name: "Kettle", pi: pi.host.id }),
   ]);
   await run(2 * MINUTE_MS);
   assert.deepEqual([rowOf(pi, plug)?.device, rowOf(pi, plug)?.found], ["Kettle", undefined]);

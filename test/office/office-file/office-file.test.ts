@@ -165,14 +165,14 @@ test("values of the wrong type are mistakes, wherever they are", async (context)
   }
 });
 
-test("pruning removes what a section lacks, but never starts a thermostat", async (context) => {
+test("pruning removes what a section lacks, including a thermostat's mode", async (context) => {
   const { importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
-  await importing({ rooms: { lab: { thermostat: { mode: "off" } } } });
+  await importing({ rooms: { lab: { thermostat: { mode: "heat" } } } });
 
   await importing({ rooms: {} }, "?prune=yes");
   const { rooms, devices } = await exported();
-  assert.deepEqual(valueAt(rooms, ["lab"]), { thermostat: { mode: "off" } });
+  assert.equal(valueAt(rooms, ["lab"]), undefined);
   assert.equal(mappingOf(rooms)["meeting-room"], undefined);
   assert.deepEqual(devices, WITH_NEW_KEYS.devices);
 });

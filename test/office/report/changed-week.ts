@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange, removalChanges } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -19,7 +19,7 @@ export async function changedWeek(context: TestContext, history: object, laterDa
   const old = await office.add("old-pi", "lab");
   const off = await office.add("off-pi", "den");
   const plug = (id: string, room: string, kind = "heating") =>
-    deviceChange(id, { platform: "simulated_switch", name: id, pi: old.host.id, kind, room });
+    deviceTable.change(id, { platform: "simulated_switch", name: id, pi: old.host.id, kind, room });
   await old.setOffice({ history });
   await old.change([plug("one", "lab"), plug("two", "den")]);
   for (const room of ["lab", "den"])
@@ -48,10 +48,14 @@ export async function changedWeek(context: TestContext, history: object, laterDa
     () => {},
     () => off.kill("powerCut"),
     () => old.change([plug("one", "den"), plug("two", "lab")]),
-    () => old.change([...removalChanges("two"), plug("three", "lab")]),
-    () => old.change([plug("one", "den", "cooling"), modeChange("den", "cool")]),
-    () => old.change(removalChanges("three")),
-    () => old.change(removalChanges("one")),
+    () => old.change([deviceTable.change("two"), plug("three", "lab")]),
+    () =>
+      old.change([
+        plug("one", "den", "cooling"),
+        thermostatTable.change({ room: "den", field: "mode" }, "cool"),
+      ]),
+    () => old.change([deviceTable.change("three")]),
+    () => old.change([deviceTable.change("one")]),
   ];
   for (const [day, event] of events.entries()) {
     await live(day, 5.5 * MINUTE_MS);

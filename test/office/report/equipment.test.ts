@@ -4,7 +4,7 @@ import { MINUTE_MS } from "#base/time/time";
 import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { reportFeature } from "#office/report/feature";
 import { roomChange } from "#office/rooms/changes";
-import { hoursChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
@@ -25,7 +25,9 @@ test("a floor's use is the mean of its rooms, whatever their hours, and hours ad
   const floors = Object.entries({ lab: "2", studio: "2", hall: "1" });
   await pi.change(floors.map(([room, floor]) => roomChange({ room }, { floor })));
   const longer = Object.fromEntries(WEEKDAYS.map((day) => [day, "08:00-12:00"]));
-  await pi.change([hoursChange("lab", longer as WrittenHours)]);
+  await pi.change([
+    thermostatTable.change({ room: "lab", field: "hours" }, longer as WrittenHours),
+  ]);
   const report = await reportOf(pi, "this-week");
   const figures = [...report.floors, report.office].map((one) => [one.use, one.bad_air_h]);
   assert.deepEqual(figures, [

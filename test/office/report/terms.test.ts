@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
 import { noteChanges, termChanges, termsTable } from "#office/report/tables";
 import { ruleFrom, Terms } from "#office/report/terms";
@@ -65,7 +65,13 @@ test("the report combines two Bluetooth thermometers of two Pis as the room does
   await office.run(5 * SECOND_MS);
   await pi.change(
     thermometers.map(({ node, sensor, mac }) =>
-      deviceChange(sensor, { platform: "bluetooth", name: sensor, pi: node, room: "lab", mac }),
+      deviceTable.change(sensor, {
+        platform: "bluetooth",
+        name: sensor,
+        pi: node,
+        room: "lab",
+        mac,
+      }),
     ),
   );
   await skip(HOUR_MS);

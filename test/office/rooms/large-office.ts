@@ -1,5 +1,4 @@
-import { deviceChange } from "#office/devices/changes";
-import { sampleTable } from "#office/devices/tables";
+import { deviceTable, sampleTable } from "#office/devices/tables";
 import { newReadings } from "#office/history/readings";
 import { SeriesIndex } from "#office/history/storage/series-index";
 import { CurrentRooms } from "#office/rooms/current-rooms";
@@ -39,7 +38,7 @@ export class LargeOffice {
 
   rename(at: number, name: string): void {
     const settings = { platform: "push", name, pi: this.piOf(at).self, room: roomOf(at) };
-    this.main.change(deviceChange(`thermometer-${at}`, settings), this.nowMs);
+    this.main.change(deviceTable.change(`thermometer-${at}`, settings), this.nowMs);
   }
 
   measure(at: number, value: number): void {

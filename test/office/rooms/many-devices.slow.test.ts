@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { QUOTAS } from "#mesh/protocol/replica/origin-limits";
-import { deviceChange } from "#office/devices/changes";
-import { sampleTable } from "#office/devices/tables";
+import { deviceTable, sampleTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
 import { roomsFeature } from "#office/rooms/feature";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
@@ -42,7 +41,7 @@ test("1,000 devices that were signed through one of 8 Pis reach no limit", async
   await piOf(0).change(
     DEVICES.map((at) => {
       const settings = { platform: "push", name: `Desk ${at}`, pi: piOf(at).host.id };
-      return deviceChange(`desk-${at}`, { ...settings, room: roomOf(at) });
+      return deviceTable.change(`desk-${at}`, { ...settings, room: roomOf(at) });
     }),
   );
   await office.run(5_000);

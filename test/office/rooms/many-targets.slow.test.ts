@@ -5,8 +5,9 @@ import { BY_MQTT } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
 import { QUOTAS } from "#mesh/protocol/replica/origin-limits";
 import { OfficeTime } from "#office/nodes/office-clock";
-import { placeChange, roomChange } from "#office/rooms/changes";
+import { roomChange } from "#office/rooms/changes";
 import { CurrentRooms } from "#office/rooms/current-rooms";
+import { placeTable } from "#office/rooms/tables";
 import { targetViews } from "#office/rooms/targets/stored-targets";
 import { Targets } from "#office/rooms/targets/targets";
 import { contextWith } from "../../support/fakes/context.ts";
@@ -27,7 +28,7 @@ function largeOffice() {
     assert.ok(targets.set(room, "humidity", 45, BY_MQTT).ok);
     assert.ok(targets.set(room, "co2", 800, BY_MQTT).ok);
     site.change(roomChange({ room }, { name: `Meeting room ${at}`, floor: "2" }), 0);
-    site.change(placeChange(room, { x: at / 201, y: at / 203 }), 0);
+    site.change(placeTable.change(room, { x: at / 201, y: at / 203 }), 0);
   }
   return { site, targets };
 }

@@ -1,18 +1,19 @@
 // A Pi computes a room only for somebody who reads it, and only after that room has changed. These
 // offices run every feature, so a new timer that lists all rooms fails here.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { calendarTable } from "#office/calendars/tables";
+import { deviceTable } from "#office/devices/tables";
 import "#firmware-bridge/mqtt/sensor";
 import { PROBLEM_TYPES } from "#base/problems/problem-types";
 import { err } from "#base/result";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { AlertDocument } from "#office/alerts/schemas";
-import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
 import { controlFeature } from "#office/control/feature";
 import { switchTable } from "#office/control/tables";
-import { deviceChange } from "#office/devices/changes";
 import { officeDevices } from "#office/devices/devices";
 import { urgentlyChangedRooms } from "#office/overview/changed-rooms";
 import { roomsFeature } from "#office/rooms/feature";
@@ -40,7 +41,7 @@ async function busyOffice(context: TestContext, events: string[]) {
   }
 
   await first.call("PUT /v1/rules/stuffy", STUFFY);
-  await first.change([calendarChange("room-1", "https://calendar.example/hush")]);
+  await first.change([calendarTable.change({ room: "room-1" }, "https://calendar.example/hush")]);
   const boiler = { platform: "simulated_switch", name: "boiler", kind: "heating" };
   await heats.addDevices({ actuators: [{ ...boiler, for_rooms: ["room-1", "room-2"] }] });
   idle[0].measure(20, { sensor: "dying", room: "attic", everyMs: EVERY_MS });
@@ -105,7 +106,7 @@ test("a new reading computes its own room again, and no other", async (context) 
   for (const [at, room] of rooms.entries()) {
     announceZigbee(office.broker, at + 1, room, ZIGBEE_MODELS.thermometer);
     const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(at + 1), room };
-    await pi.change([deviceChange(room, { ...settings, name: room, pi: pi.host.id })]);
+    await pi.change([deviceTable.change(room, { ...settings, name: room, pi: pi.host.id })]);
   }
   await office.run(5 * SECOND_MS);
   for (const room of rooms) office.broker.publish(`zigbee2mqtt/${room}`, { temperature: 20 });

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { calendarChange } from "#office/calendars/changes";
-import { deviceChange, removalChanges } from "#office/devices/changes";
-import { placeChange } from "#office/rooms/changes";
+import { calendarTable } from "#office/calendars/tables";
+import { deviceTable } from "#office/devices/tables";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { placeTable } from "#office/rooms/tables";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { settingsFeature } from "#office/settings/feature";
-import { comfortChanges, modeChange } from "#office/thermostats/changes";
+import { comfortChanges } from "#office/thermostats/changes";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const VISITOR = { ip: "192.0.2.77" };
@@ -15,9 +16,9 @@ const names = async (pi: MemoryPi) =>
   (await pi.call<RoomDocument[]>("GET /v1/rooms")).map(({ name }) => name).sort();
 const add = (pi: MemoryPi, name: string) => pi.call<RoomDocument>("POST /v1/rooms", { name });
 const sensorIn = (room: string, pi: MemoryPi) =>
-  deviceChange("air", { platform: "push", name: "Air", pi: pi.host.id, room });
+  deviceTable.change("air", { platform: "push", name: "Air", pi: pi.host.id, room });
 const heaterIn = (room: string, pi: MemoryPi) =>
-  deviceChange("heater", {
+  deviceTable.change("heater", {
     platform: "simulated_switch",
     name: "Heater",
     kind: "heating",
@@ -55,8 +56,8 @@ test("a room stays when its last device leaves, also with its Pi", async (contex
   const pi = await office.add("lab-pi", "lab");
   await pi.change([sensorIn("hall", pi)]);
   await pi.change([sensorIn("attic", pi)]);
-  await pi.change(removalChanges("air"));
-  await pi.change([deviceChange("desk", { platform: "push", name: "Desk", pi: pi.host.id })]);
+  await pi.change([deviceTable.change("air")]);
+  await pi.change([deviceTable.change("desk", { platform: "push", name: "Desk", pi: pi.host.id })]);
   await pi.change([{ key: `pi/${pi.host.id}`, value: { room: "hall" } }]);
   await office.run(5 * SECOND_MS);
   assert.deepEqual(await names(pi), ["Attic", "Hall", "Lab"]);
@@ -70,14 +71,14 @@ test("nothing that was set for a deleted room stays", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   await pi.change([heaterIn("hall", pi)]);
   await pi.change([
-    modeChange("hall", "heat"),
+    thermostatTable.change({ room: "hall", field: "mode" }, "heat"),
     ...comfortChanges("hall", 23),
-    placeChange("hall", { x: 0.5, y: 0.5 }),
-    calendarChange("hall", "https://calendar.example/hall.ics"),
+    placeTable.change("hall", { x: 0.5, y: 0.5 }),
+    calendarTable.change({ room: "hall" }, "https://calendar.example/hall.ics"),
   ]);
   const eva = await pi.createToken({ name: "Eva", role: "use", room: "hall" });
   await pi.call("PUT /v1/targets/hall/temperature", { value: 22 }, VISITOR);
-  await pi.change(removalChanges("heater"));
+  await pi.change([deviceTable.change("heater")]);
   await pi.call("DELETE /v1/rooms/hall");
 
   const { mesh, replica } = pi.context;

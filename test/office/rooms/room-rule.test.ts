@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { deviceChange, removalChanges } from "#office/devices/changes";
-import { sampleTable } from "#office/devices/tables";
+import { deviceTable, sampleTable } from "#office/devices/tables";
 import { doorFolds } from "#office/rooms/doors";
 import { roomRules } from "#office/rooms/office-rules";
 import { passagesTable } from "#office/rooms/tables";
@@ -18,8 +17,8 @@ function office() {
   const measure = (pi: Site, key: string, value: number, room = "lab") =>
     pi.write(sampleTable.entryKey(key), sampleOf({ value, room, everyMs: 60_000 }), 0);
   const adopt = (pi: Site, id: string, more: object = { room: "lab" }) =>
-    a.change(deviceChange(id, { platform: "push", name: id, pi: pi.self, ...more }), 0);
-  const remove = (id: string) => removalChanges(id).map((change) => a.change(change, 0));
+    a.change(deviceTable.change(id, { platform: "push", name: id, pi: pi.self, ...more }), 0);
+  const remove = (id: string) => [deviceTable.change(id)].map((change) => a.change(change, 0));
   const readings = () => {
     meet(sites, 0);
     return readingViews(a.replica, { self: a.self, nowMs: 0, arrivals });

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { err, ok } from "#base/result";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { calendarChange } from "#office/calendars/changes";
 import { calendarsFeature } from "#office/calendars/feature";
+import { calendarTable } from "#office/calendars/tables";
 import { roomChange } from "#office/rooms/changes";
 import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
@@ -45,7 +45,7 @@ test("people count before a booking, and a failing calendar frees no room", asyn
     return `${state} ${state_reason}`;
   };
 
-  await pi.change([calendarChange("lab", "https://calendar.example/lab.ics")]);
+  await pi.change([calendarTable.change({ room: "lab" }, "https://calendar.example/lab.ics")]);
   assert.equal(await stateAfter(0), "free null");
   assert.equal(await stateAfter(HOUR_MS), "booked null");
   fetcher.readFeed = async () => err("it is down");

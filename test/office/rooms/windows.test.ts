@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
@@ -10,7 +10,9 @@ async function lab(context: TestContext) {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   const add = async (name: string, more: object = {}) => {
-    await pi.change([deviceChange(name, { platform: "push", name, pi: pi.host.id, ...more })]);
+    await pi.change([
+      deviceTable.change(name, { platform: "push", name, pi: pi.host.id, ...more }),
+    ]);
     await office.run(SECOND_MS);
   };
   await add("left");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { ownersByMac } from "#office/network/owners";
 import { phoneChange } from "#office/people/changes";
-import { pictureChanges, placeChange, targetChange } from "#office/rooms/changes";
+import { pictureChanges, targetChange } from "#office/rooms/changes";
 import { pictureBytes, planPictures } from "#office/rooms/plan/pictures";
 import { placeTable } from "#office/rooms/tables";
 import { targetViews } from "#office/rooms/targets/stored-targets";
@@ -48,7 +48,7 @@ for (const remover of ["has received it", "was cut off"]) {
     await pi.setOffice({ office: { temperature_unit: "F" } });
     await pi.change([
       phoneChange("02:00:00:00:00:01", "Ana"),
-      placeChange("lab", { x: 0.5, y: 0.5 }),
+      placeTable.change("lab", { x: 0.5, y: 0.5 }),
       ...pictureChanges({ slot: 0, id: "a", floor: "", type: "image/png" }, new Uint8Array(9_000)),
     ]);
     await pi.call("PUT /v1/people/Bo/devices/02:00:00:00:00:02");

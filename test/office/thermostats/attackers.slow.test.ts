@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
-import { comfortChanges, modeChange, presetChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
+import { comfortChanges, presetChange } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
@@ -63,7 +64,7 @@ test("an API token sets the thermostat of its room only, and never the hours", a
 
 test("an impossible clock does not become the time of a Pi that has none", async (context) => {
   const { lab, hall, shown, compareClocks } = await twoPis(context);
-  await lab.change([modeChange("lab", "heat")]);
+  await lab.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   lab.host.parts.clock.startIn1970();
   hall.host.parts.clock.step(WALL_MS_MAX);
   await compareClocks();

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { deviceTable } from "#office/devices/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { upgradeFeature } from "#office/upgrade/feature";
@@ -74,8 +73,8 @@ test("a thermostat stays on for as long as its room has a heater", async (contex
   await pi.call("PATCH /v1/devices/second", { max_run_time: "1h" });
   assert.deepEqual(await observe("second"), ["heat", "on"]);
 
-  const third = deviceChange("third", { ...FIRST, name: "third", pi: pi.host.id });
-  await pi.change([...removalChanges("second"), third]);
+  const third = deviceTable.change("third", { ...FIRST, name: "third", pi: pi.host.id });
+  await pi.change([deviceTable.change("second"), third]);
   assert.deepEqual(await observe("third"), ["heat", "on"]);
 });
 

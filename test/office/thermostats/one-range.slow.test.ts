@@ -7,8 +7,8 @@ import { lookOf } from "#dashboard/problems/room-look";
 import type { AnswerDocument } from "#office/ask/schemas";
 import { targetChange } from "#office/rooms/changes";
 import type { RoomDocument } from "#office/rooms/schemas";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { modeChange } from "#office/thermostats/changes";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { en } from "../ask/answer-patterns.ts";
 import { reportOf } from "../report/ask-report.ts";
@@ -52,7 +52,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   if (scene.motion !== undefined) pi.measure(scene.motion, { kind: "motion", sensor: "pir" });
   if (scene.target) {
     const target = targetChange("lab", "temperature", scene.target, null);
-    await pi.change([target, modeChange("lab", "auto")]);
+    await pi.change([target, thermostatTable.change({ room: "lab", field: "mode" }, "auto")]);
   }
   await office.run(130 * SECOND_MS);
 

@@ -1,10 +1,11 @@
 // A hot week in the winter's office, with its misfortunes. No hour is skipped. Each room has an air
 // conditioner and a heater. SUMMER_SEED=7 plays another week, and SUMMER_DAYS=1 only its Monday.
+
 import assert from "node:assert/strict";
 import test from "node:test";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import "#firmware-bridge/mqtt/climate";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { modeChange } from "#office/thermostats/changes";
 import { thermostatsFeature } from "#office/thermostats/feature";
 import { FakeAirConditioner } from "../../support/fakes/air-conditioner.ts";
 import { WinterOffice } from "./winter/winter-office.ts";
@@ -87,7 +88,7 @@ async function addRooms(world: WinterOffice): Promise<CooledRoom[]> {
       actuators: [{ ...cooled.unit.settings, name: `${name}-unit`, room: name }],
     });
     await world.office.run(STEP_MS);
-    await memory.change([modeChange(name, "auto")]);
+    await memory.change([thermostatTable.change({ room: name, field: "mode" }, "auto")]);
     rooms.push(cooled);
   }
   return rooms;
@@ -101,7 +102,8 @@ async function playPeople(world: WinterOffice, { room, unit }: CooledRoom, minut
   const pi = world.pis.find(({ isRunning }) => isRunning)?.memory;
   const mode = minute >= 17 * 60 + 45 && minute < 18 * 60 + 45 ? "off" : "auto";
   const shown = pi?.use(thermostatsFeature).policyOf(room.name)?.mode;
-  if (shown !== mode) await pi?.change([modeChange(room.name, mode)]);
+  if (shown !== mode)
+    await pi?.change([thermostatTable.change({ room: room.name, field: "mode" }, mode)]);
 }
 
 test("air conditioners keep their rooms pleasant in a summer week, with few commands", async (context) => {

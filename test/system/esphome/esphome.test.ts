@@ -8,8 +8,8 @@ import { text } from "node:stream/consumers";
 import test, { type TestContext } from "node:test";
 import type { ActuatorDocument } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
-import { deviceChange, passwordChange } from "#office/devices/changes";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
+import { deviceTable, passwordTable } from "#office/devices/tables";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { FakePlug } from "../../support/fakes/plugs.ts";
 import { AIRGRADIENT, LATER_SENSORS } from "../../support/fakes/wifi-sensors.ts";
@@ -46,7 +46,10 @@ async function adopt(
   const found = look() ?? assert.fail();
   assert.equal(found.needs_password, password !== undefined);
   const settings = { ...(found.settings ?? assert.fail()), room: "meeting", ...more };
-  await pi.change([passwordChange(found.id, password), deviceChange(found.id, settings)]);
+  await pi.change([
+    passwordTable.change(found.id, password),
+    deviceTable.change(found.id, settings),
+  ]);
   return found;
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { deviceChange } from "#office/devices/changes";
 import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
+import { deviceTable } from "#office/devices/tables";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { BluetoothChip, type Sender } from "./bluetooth-chip.ts";
@@ -109,7 +109,7 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
         "/v1/discovered-devices",
         ({ where }) => where.includes(address),
       );
-      await desk.change([deviceChange(id, { ...(settings ?? assert.fail()), room })]);
+      await desk.change([deviceTable.change(id, { ...(settings ?? assert.fail()), room })]);
       await shown(room, degrees);
       const tookMs = Math.round(performance.now() - lookedMs);
       console.log(`# ${settings?.name}: found, adopted and shown in ${tookMs} ms`);

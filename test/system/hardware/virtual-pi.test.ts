@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test, { type TestContext } from "node:test";
 import type { Kind } from "#base/readings/kind";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { calibrated } from "#office/devices/shared/calibration";
+import { deviceTable } from "#office/devices/tables";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import type { SelfDocument } from "#office/status/schemas";
@@ -159,7 +159,7 @@ test("a virtual Pi", { skip }, async (t) => {
       (one) => one.device === device && one.room === room && Math.abs(+one.value - +wanted) < 0.005,
     );
   const remove = async (id: string) => {
-    await desk.change(removalChanges(id));
+    await desk.change([deviceTable.change(id)]);
     const isGone = async () => {
       const readings = await get<ReadingDocument[]>(`${url}/v1/readings`);
       const isListed = (await devices())?.some((one) => one.id === id);
@@ -181,10 +181,10 @@ test("a virtual Pi", { skip }, async (t) => {
     assert.deepEqual([chip.pi, chip.adopted], [piId, false]);
     await deskShows(chip.id, ROOM, "temperature", 25.08);
     const moved = { ...(await desk.settingsOf(chip.id)), room: "attic" };
-    await desk.change([deviceChange(chip.id, moved)]);
+    await desk.change([deviceTable.change(chip.id, moved)]);
     await deskShows(chip.id, "attic", "temperature", 25.08);
     const corrected = calibrated(moved, "temperature", { shown: 25.08, reference: 23.5 });
-    await desk.change([deviceChange(chip.id, corrected)]);
+    await desk.change([deviceTable.change(chip.id, corrected)]);
     await deskShows(chip.id, "attic", "temperature", 23.5);
     await remove(chip.id);
     const { id, values } = await discoveredAtDesk("bme280");
@@ -195,11 +195,11 @@ test("a virtual Pi", { skip }, async (t) => {
   await step("through another Pi: a motion sensor is added, moved and removed", async () => {
     const exported = () => pi.shell("ls /sys/class/gpio | grep -c '^gpio[0-9]' || true");
     const motion = { platform: "gpio", name: "Motion", pi: piId, pin: 25, kind: "motion" };
-    await desk.change([deviceChange("motion", motion)]);
+    await desk.change([deviceTable.change("motion", motion)]);
     await deskShows("motion", ROOM, "motion", false);
     await header.drive(25, "high");
     await deskShows("motion", ROOM, "motion", true);
-    await desk.change([deviceChange("motion", { ...motion, pin: 26, room: "attic" })]);
+    await desk.change([deviceTable.change("motion", { ...motion, pin: 26, room: "attic" })]);
     await deskShows("motion", "attic", "motion", false);
     await header.drive(26, "high");
     await deskShows("motion", "attic", "motion", true);
@@ -227,7 +227,7 @@ test("a virtual Pi", { skip }, async (t) => {
       await deskShows(id, ROOM, "humidity", percent);
 
       await desk.change([
-        deviceChange(id, { ...(await desk.settingsOf(id)), update_interval: "1s" }),
+        deviceTable.change(id, { ...(await desk.settingsOf(id)), update_interval: "1s" }),
       ]);
       await header.connect(platform, `${bytes.slice(0, -2)}00`);
       await becomes(platform, "failing", /invalid checksum/);
@@ -463,7 +463,7 @@ test("a virtual Pi", { skip }, async (t) => {
     await becomes("climate", "failing", /iio/);
     await remove("climate");
     const { settings } = await discoveredAtDesk("iio");
-    await desk.change([deviceChange("kernel", settings ?? assert.fail())]);
+    await desk.change([deviceTable.change("kernel", settings ?? assert.fail())]);
     await becomes("door", "ok");
     const back = async () => (await value("temperature", "kernel")) === 25.08;
     await until(back, WAIT_MS_MAX, () => "the kernel's 25.08");

@@ -1,9 +1,10 @@
 // Three Pis take a signed release after one tap, while a room is heated.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import type { UpdatesDocument } from "#office/updates/schemas";
 import { releaseLine } from "#trust/members/shared/install-line";
 import { devicesOf } from "../../support/devices.ts";
@@ -53,7 +54,7 @@ class HeatedRoom {
         actuators: [{ ...heater, ...limits }],
       }),
       ...devicesOf((await selfOf(this.measuring)) ?? assert.fail(), { sensors: [thermometer] }),
-      modeChange(room, "heat"),
+      thermostatTable.change({ room, field: "mode" }, "heat"),
     ]);
 
     // A visitor sets the target, once the Pi knows the room.

@@ -1,5 +1,5 @@
 import { phoneChange } from "#office/people/changes";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import type { NewJoinCodeDocument } from "#trust/members/schemas";
 import { Root } from "../../support/administrator.ts";
 import { devicesOf } from "../../support/devices.ts";
@@ -66,6 +66,6 @@ export async function setUp(building: Building) {
   ]);
   await admin.send(hall.url, "PATCH", "/v1/settings", settings);
   await time.pass(1);
-  await admin.change(hall.url, [modeChange("lab", "heat")]);
+  await admin.change(hall.url, [thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   return { hall, lab, kitchen, meeting, admin, joinCode };
 }

@@ -3,7 +3,7 @@ import test from "node:test";
 import { utf8 } from "#base/bytes/bytes";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { JSON_BYTES_MAX } from "#mesh/tables/lww-map-write";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
 import { idSuffix, removedPiTable, STAYING_MAX } from "#trust/members/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
@@ -61,8 +61,8 @@ test("the devices of a removed Pi stay in their rooms", async (t) => {
   await office.agree([first, old]);
   const settings = { platform: "push", pi: old.host.id };
   await first.change([
-    deviceChange("desk", { ...settings, name: "Desk" }),
-    deviceChange("wine", { ...settings, name: "Wine", room: "cellar" }),
+    deviceTable.change("desk", { ...settings, name: "Desk" }),
+    deviceTable.change("wine", { ...settings, name: "Wine", room: "cellar" }),
   ]);
 
   await remove(first, old);

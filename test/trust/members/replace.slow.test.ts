@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
-import { deviceChange } from "#office/devices/changes";
+import { deviceTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { phoneChange } from "#office/people/changes";
@@ -67,7 +67,7 @@ test("a new Pi replaces a dead one", async (t) => {
   await t.test("the mesh has the old node's calibration, target and readings", async () => {
     const offsets = { temperature: OFFSET };
     await c.change([
-      deviceChange("box", { platform: "push", name: "box", pi: oldId, offsets }),
+      deviceTable.change("box", { platform: "push", name: "box", pi: oldId, offsets }),
       phoneChange(MAC, "Ana"),
     ]);
     assert.equal(await c.write("PUT", "/v1/targets/c/temperature", { value: 21 }), 200);

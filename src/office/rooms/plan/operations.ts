@@ -5,7 +5,7 @@ import * as v from "valibot";
 import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
-import { pictureChanges, pictureSlot, placeChange } from "../changes.ts";
+import { pictureChanges, pictureSlot } from "../changes.ts";
 import type { Rooms } from "../office-rooms.ts";
 import { knownRoom } from "../room-of-request.ts";
 import { pictureBody, placeBody, planPictureSchema, planSchema } from "../schemas.ts";
@@ -96,7 +96,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
     body: placeBody,
     answers: { 204: "The room was placed on the floor plan.", 404: NO_ROOM },
     run: ({ params, body, caller }, rooms) =>
-      caller.change([placeChange(knownRoom(params.room, rooms), body)]),
+      caller.change([placeTable.change(knownRoom(params.room, rooms), body)]),
   }),
   operation({
     at: "DELETE /v1/plan/places/{room}",
@@ -104,7 +104,8 @@ export const planOperations: readonly Operation<Rooms>[] = [
     needs: "admin",
     params: ofRoom,
     answers: { 204: "The room is no longer on the floor plan.", 404: NO_ROOM },
-    run: ({ params, caller }, rooms) => caller.change([placeChange(knownRoom(params.room, rooms))]),
+    run: ({ params, caller }, rooms) =>
+      caller.change([placeTable.change(knownRoom(params.room, rooms))]),
   }),
 ];
 

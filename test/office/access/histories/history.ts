@@ -16,7 +16,7 @@ import { FEATURES } from "#daemon/features";
 import type { Feature } from "#feature/feature";
 import { accessFeature } from "#office/access/feature";
 import type { TokenDocument } from "#office/access/schemas";
-import { calendarChange } from "#office/calendars/changes";
+import { calendarTable } from "#office/calendars/tables";
 import { targetChange } from "#office/rooms/changes";
 import { membersFeature } from "#trust/members/feature";
 import {
@@ -195,9 +195,12 @@ class History {
       case "set target":
         return pi.change([targetChange(room, "temperature", 16 + this.count / 4, null)], sender);
       case "set calendar":
-        return pi.change([calendarChange(room, `https://example.org/${this.count}.ics`)], sender);
+        return pi.change(
+          [calendarTable.change({ room }, `https://example.org/${this.count}.ics`)],
+          sender,
+        );
       case "delete calendar":
-        return pi.change([calendarChange(room, undefined)], sender);
+        return pi.change([calendarTable.change({ room }, undefined)], sender);
       case "create token":
         return this.createToken(pi, sender);
       case "revoke token": {

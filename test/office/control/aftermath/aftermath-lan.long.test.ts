@@ -1,4 +1,5 @@
 // Real Pis in network namespaces, and fake plugs with their own addresses.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";
@@ -6,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument } from "#office/control/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { FakePlug } from "#test/support/fakes/plugs";
 import { type Host, ip, Lan, SWITCH } from "#test/support/lan";
 import { LanPlug, lanPlugMissing } from "#test/support/lan-plug";
@@ -57,7 +58,10 @@ test("partitions and outages leave no room hot or cold", { skip: lanPlugMissing(
     const platform = plug.model === "tasmota" ? plug.model : "shelly";
     const limits = { min_run_time: "0s", min_off_time: `${PAUSE_MS / SECOND_MS}s` };
     const heater = { name: `${room}-heater`, kind: "heating", room, platform, address, ...limits };
-    await pi.change([...pi.devices({ actuators: [heater] }), modeChange(room, "heat")]);
+    await pi.change([
+      ...pi.devices({ actuators: [heater] }),
+      thermostatTable.change({ room, field: "mode" }, "heat"),
+    ]);
     await thermometer.change(
       thermometer.devices({ sensors: [{ platform: "push", name: room, room }] }),
     );

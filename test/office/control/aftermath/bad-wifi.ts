@@ -7,7 +7,7 @@ import { BY_MQTT } from "#feature/author";
 import { devicesFeature } from "#office/devices/feature";
 import { silentNodes } from "#office/nodes/contact";
 import { roomsFeature } from "#office/rooms/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { NORMAL_CONDITIONS } from "#test/simulator/network";
 import { MemoryOffice } from "#test/support/memory-office";
 import { MODELS } from "../plug-office.ts";
@@ -33,7 +33,7 @@ export async function steadyOffice(test: TestContext, count: number, seed = 1) {
     const heater = { name: `heater-${at}`, kind: "heating", platform, address, ...limits };
     await pi.addDevices({ actuators: [heater] });
     pi.use(roomsFeature).targets.set(`room-${at}`, "temperature", 19, BY_MQTT);
-    await pi.change([modeChange(`room-${at}`, "heat")]);
+    await pi.change([thermostatTable.change({ room: `room-${at}`, field: "mode" }, "heat")]);
   }
 
   const measure = () => {

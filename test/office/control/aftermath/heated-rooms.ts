@@ -7,7 +7,7 @@ import { BY_MQTT } from "#feature/author";
 import { controlFeature } from "#office/control/feature";
 import { historyFeature } from "#office/history/feature";
 import { roomsFeature } from "#office/rooms/feature";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { FakePlug } from "#test/support/fakes/plugs";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "#test/support/memory-office";
 import { MODELS } from "../plug-office.ts";
@@ -83,7 +83,7 @@ export class HeatedRooms {
     await pi.addDevices({ actuators: [{ name, kind: "heating", room: name, ...way, ...limits }] });
     await office.run(2 * SECOND_MS);
     pi.use(roomsFeature).targets.set(name, "temperature", DEGC.target, BY_MQTT);
-    await pi.change([modeChange(name, "heat")]);
+    await pi.change([thermostatTable.change({ room: name, field: "mode" }, "heat")]);
     this.measure();
     return room;
   }

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { hearingPis } from "#office/devices/devices";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { sampleRows, samplesIn } from "#office/devices/stored-readings";
-import { heardTable } from "#office/devices/tables";
+import { deviceTable, heardTable } from "#office/devices/tables";
 import {
   addressOf,
   contact,
@@ -44,7 +43,7 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
     send,
     modes,
     run,
-    adopt: (more = {}) => pi.change([deviceChange(ID, { ...settings, ...more })]),
+    adopt: (more = {}) => pi.change([deviceTable.change(ID, { ...settings, ...more })]),
     /** The numbers of the Pis that have a row, the nearest first. */
     hearing: () =>
       (hearingPis(pi.context.replica).get(ID) ?? []).map((id) =>
@@ -139,7 +138,7 @@ test("sensors are found while somebody looks, and an adopted one has a value at 
     [true, "changes", []],
   );
 
-  await pi.change([deviceChange(ID, { ...(plain?.settings ?? assert.fail()), room: "lab" })]);
+  await pi.change([deviceTable.change(ID, { ...(plain?.settings ?? assert.fail()), room: "lab" })]);
   await office.run(3 * SECOND_MS);
   assert.equal((await shownValues(pi)).get("lab"), 21.5);
 });
@@ -177,7 +176,7 @@ test("the nearest Pis listen, follow a sensor that moves, and stay with a dead o
   assert.deepEqual([hearing().sort(), before.length], [before, 3]);
   assert.match(device?.problem ?? "", problemPattern("sensor-silent"));
 
-  await pi.change(removalChanges(ID));
+  await pi.change([deviceTable.change(ID)]);
   await run(MINUTE_MS);
   assert.deepEqual([hearing(), new Set(modes())], [[], new Set(["off"])]);
 });

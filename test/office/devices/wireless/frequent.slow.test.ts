@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { deviceTable } from "#office/devices/tables";
 import "#firmware-bridge/mqtt/sensor";
 import { SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
 import { devicesFeature } from "#office/devices/feature";
 import { roomsFeature } from "#office/rooms/feature";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "#test/support/fakes/zigbee";
@@ -17,7 +17,7 @@ async function officeWith(context: TestContext, model: Parameters<typeof announc
   const zigbee = new ZigbeeDevice(office.broker, "zigbee2mqtt/air");
   const [home = assert.fail()] = office.pis;
   const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(1), room: "lab" };
-  await home.change([deviceChange("air", { ...settings, name: "Air", pi: home.host.id })]);
+  await home.change([deviceTable.change("air", { ...settings, name: "Air", pi: home.host.id })]);
   await office.run(5 * SECOND_MS);
 
   const listeners = () =>

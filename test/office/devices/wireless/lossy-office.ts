@@ -3,8 +3,8 @@ import type { TestContext } from "node:test";
 import { SeededRandom } from "#base/random";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
-import { deviceChange } from "#office/devices/changes";
 import { readingsIn } from "#office/devices/stored-readings";
+import { deviceTable } from "#office/devices/tables";
 import { addressOf, contact, thermometer } from "#test/support/fakes/radio";
 import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 
@@ -87,7 +87,7 @@ export async function checkLossyOffice(t: TestContext, size: LossyOffice): Promi
     senders.map(({ id, mac, type }) => {
       const sends = type === "thermometer" ? "regularly" : "changes";
       const pi = first.host.id;
-      return deviceChange(id, { platform: "bluetooth", name: id, room: id, pi, mac, sends });
+      return deviceTable.change(id, { platform: "bluetooth", name: id, room: id, pi, mac, sends });
     }),
   );
   let isSettingUp = true;

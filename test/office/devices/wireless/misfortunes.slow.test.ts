@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { deviceTable } from "#office/devices/tables";
 import "#firmware-bridge/mqtt/sensor";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { deviceChange } from "#office/devices/changes";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { addressOf, contact } from "#test/support/fakes/radio";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "#test/support/fakes/zigbee";
@@ -17,7 +17,7 @@ async function officeWith(t: TestContext, count: number, settings: object) {
   const { office, send } = await bluetoothOffice(t, count);
   const [near = assert.fail(), far = near] = office.pis;
   const usual = { platform: "bluetooth", name: "Sensor", pi: near.host.id, room: "lab" };
-  await near.change([deviceChange("sensor", { ...usual, ...settings })]);
+  await near.change([deviceTable.change("sensor", { ...usual, ...settings })]);
   await office.run(5 * SECOND_MS);
   const shownAfter = async (spanMs: number) => {
     await office.run(spanMs);

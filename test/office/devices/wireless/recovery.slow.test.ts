@@ -1,11 +1,12 @@
 // How soon an office with many MQTT sensors has new values again, and how soon a lamp works.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { deviceTable } from "#office/devices/tables";
 import "#firmware-bridge/mqtt/sensor";
 import "#firmware-bridge/mqtt/switch";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { actuatorTable } from "#office/devices/actuators/tables";
-import { deviceChange, removalChanges } from "#office/devices/changes";
 import { officeDevices } from "#office/devices/devices";
 import { devicesFeature } from "#office/devices/feature";
 import { roomsFeature } from "#office/rooms/feature";
@@ -26,7 +27,7 @@ async function sensorOffice(context: TestContext) {
   await home.change(
     numbers.map((at) => {
       const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(at), room: `room-${at}` };
-      return deviceChange(`air-${at}`, { ...settings, name: `Air ${at}`, pi: home.host.id });
+      return deviceTable.change(`air-${at}`, { ...settings, name: `Air ${at}`, pi: home.host.id });
     }),
   );
 
@@ -93,7 +94,7 @@ test("the Pi of an MQTT lamp is the first listener of the sensors in its room", 
   for (const pi of office.pis) {
     const lamp = { platform: "mqtt_switch", discovery_id: "lamp", entity: "switch", kind: "light" };
     await pi.change([
-      deviceChange("lamp", { ...lamp, name: "Lamp", room: "room-1", pi: pi.host.id }),
+      deviceTable.change("lamp", { ...lamp, name: "Lamp", room: "room-1", pi: pi.host.id }),
     ]);
     await run(3 * SECOND_MS);
 
@@ -104,7 +105,7 @@ test("the Pi of an MQTT lamp is the first listener of the sensors in its room", 
   }
 
   // Closing the lamp needs virtual time, which no longer passes when the test ends.
-  await office.pis[0]?.change(removalChanges("lamp"));
+  await office.pis[0]?.change([deviceTable.change("lamp")]);
   await run(MINUTE_MS);
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "#test/support/memory-office";
 import { ADDRESS } from "../../control/plug-office.ts";
@@ -19,7 +19,7 @@ test("an early start lasts across a failover and a restart, and all Pis show it 
   }
   const heater = { name: "heater", kind: "heating", platform: "shelly", address: ADDRESS };
   await lab.addDevices({ actuators: [heater] });
-  await lab.change([modeChange("lab", "heat")]);
+  await lab.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   /** The state, its end and the action that all running Pis show after some time at `degC`. */
   const shownAt = async (degC: number, spanMs = 80 * SECOND_MS) => {
     desk.measure(degC, { room: "lab" });

@@ -1,14 +1,11 @@
 // The commands of people and the misfortunes of the simulated winter.
+
 import type { Change } from "#base/change";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { Refused } from "#feature/operation";
 import { targetChange } from "#office/rooms/changes";
-import {
-  comfortChanges,
-  comfortCoolingChange,
-  modeChange,
-  presetChange,
-} from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
+import { comfortChanges, presetChange } from "#office/thermostats/changes";
 import type { FakePlug } from "#test/support/fakes/plugs";
 import { overrideOf } from "./expected.ts";
 import type { WinterOffice } from "./winter-office.ts";
@@ -85,14 +82,22 @@ export class Events {
   private readonly people: Readonly<Record<string, Event>> = {
     mode: (pi, { room }) => {
       const mode = this.winter.choose(["off", "heat", "cool", "auto", "auto", "auto"] as const);
-      return this.command(pi, room, [modeChange(room.name, mode)], () => {
-        room.mode.add(mode, pi, this.winter.nowMs());
-        if (mode === "off") room.turnedOffMs = this.winter.nowMs();
-      });
+      return this.command(
+        pi,
+        room,
+        [thermostatTable.change({ room: room.name, field: "mode" }, mode)],
+        () => {
+          room.mode.add(mode, pi, this.winter.nowMs());
+          if (mode === "off") room.turnedOffMs = this.winter.nowMs();
+        },
+      );
     },
     comfort: (pi, { room }) => {
       const degC = this.winter.choose([19, 21, 22.5]);
-      const changes = [...comfortChanges(room.name, degC), comfortCoolingChange(room.name, degC)];
+      const changes = [
+        ...comfortChanges(room.name, degC),
+        thermostatTable.change({ room: room.name, field: "comfort_cooling" }, degC),
+      ];
       return this.command(pi, room, changes, () => room.comfort.add(degC, pi, this.winter.nowMs()));
     },
     target: (pi, { room }) =>

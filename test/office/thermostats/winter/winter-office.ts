@@ -10,6 +10,7 @@
 // So no run of 4 hours ends by its safety limit (some devices have 8 minutes), and no window is
 // open for an hour. Rooms warm and cool in minutes, and have no motion sensors. The simulator's
 // checks of the mesh protocol are off, and the Pis keep no history.
+
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { pick, SeededRandom } from "#base/random";
@@ -19,7 +20,8 @@ import { askFeature } from "#office/ask/feature";
 import { controlFeature } from "#office/control/feature";
 import { historyFeature } from "#office/history/feature";
 import { reportFeature } from "#office/report/feature";
-import { comfortChanges, comfortCoolingChange, modeChange } from "#office/thermostats/changes";
+import { thermostatTable } from "#office/rooms/targets/tables";
+import { comfortChanges } from "#office/thermostats/changes";
 import { STARTED_WALL_MS } from "#test/simulator/clock";
 import { MemoryOffice, OFFICE_FEATURES } from "#test/support/memory-office";
 import { MODELS } from "../../control/plug-office.ts";
@@ -149,8 +151,14 @@ export class WinterOffice implements World {
       await this.addDevice(room, "cooling", cooler);
       await office.run(2 * SECOND_MS);
       // The checks assume one comfort temperature, so people set the same for heating and cooling.
-      const comfort = [...comfortChanges(name, 21), comfortCoolingChange(name, 21)];
-      await first.change([modeChange(name, "auto"), ...comfort]);
+      const comfort = [
+        ...comfortChanges(name, 21),
+        thermostatTable.change({ room: name, field: "comfort_cooling" }, 21),
+      ];
+      await first.change([
+        thermostatTable.change({ room: name, field: "mode" }, "auto"),
+        ...comfort,
+      ]);
     }
     const heaterIn = (name: string) => this.devices.find(({ room }) => room.name === name);
     Object.assign(heaterIn("store") ?? {}, { valve: heaterIn("desk") });
