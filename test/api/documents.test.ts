@@ -31,6 +31,7 @@ test("a reading has the documented fields, and marks simulated values", () => {
     channel: "co2",
     room: "kitchen",
     kind: "co2",
+    counts_for_room: true,
     value: 700,
     unit: "ppm",
     at: "2026-11-21T09:30:00.000Z",
