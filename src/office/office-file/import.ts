@@ -41,6 +41,7 @@ import {
 } from "../rooms/targets/tables.ts";
 import { settingChanges } from "../settings/changes.ts";
 import { canBeSecret } from "../settings/secrets.ts";
+import { settingsTable } from "../settings/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
 import { convertOldFile } from "../upgrade/old-file.ts";
 import { exportOffice } from "./export.ts";
@@ -96,7 +97,31 @@ export function importChanges(
     ...(prunesRooms ? roomRemovals(context, listed) : []),
     ...differing,
   ];
-  return resolved(context, changes).filter((change) => !isStored(context, change));
+  const needed = resolved(context, changes).filter((change) => !isStored(context, change));
+  return [...needed, ...keepListed(context, needed, wanted, settings)];
+}
+
+/**
+ * Stores an unchanged mode or rule of the file again if `changes` would delete it as a side effect.
+ * Otherwise, the office wouldn't match the file until it was imported a second time.
+ */
+function keepListed(
+  { features, replica }: FeatureContext,
+  changes: readonly Change[],
+  rows: readonly Change[],
+  settings: Values,
+): Change[] {
+  const implied = [...features].flatMap(
+    ([declared, feature]) => declared.impliedChanges?.(changes, feature) ?? [],
+  );
+  const endangered = new Set(implied.map(({ key }) => key));
+  for (const { key } of changes) endangered.delete(key);
+
+  const settingRows = settingsTable
+    .rows(replica)
+    .filter(({ key }) => valueAt(settings, key.split(".")) !== undefined)
+    .map(({ key, value }) => settingsTable.change(key, value));
+  return [...rows, ...settingRows].filter(({ key }) => endangered.has(key));
 }
 
 /** An export leaves out a room's name if only a Pi's file has it, but an import must keep it. */
