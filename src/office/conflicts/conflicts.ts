@@ -5,9 +5,13 @@ import type { Change } from "#base/change";
 import { isSameJson, mappingOf, withValue } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
-import type { Conflict, ConflictingChange } from "#mesh/tables/lww-map";
+import type { Conflict, ConflictingChange, LwwMapWrite } from "#mesh/tables/lww-map";
 import { nodeName } from "../nodes/nodes.ts";
+import { nodeTable } from "../nodes/tables.ts";
+import { goneRooms } from "../rooms/room-life.ts";
+import { roomTable } from "../rooms/tables.ts";
 import { EDITED_TABLES, type EditedTable } from "./edited-tables.ts";
 import type { ConflictDocument } from "./schemas.ts";
 import { dismissalTable } from "./tables.ts";
@@ -21,11 +25,11 @@ export interface OpenConflict extends Conflict<unknown> {
   readonly edited: EditedTable;
 }
 
-const SOURCES = [dismissalTable, ...EDITED_TABLES.map(({ table }) => table)];
+const SOURCES = [dismissalTable, nodeTable, ...EDITED_TABLES.map(({ table }) => table)];
 
 const openConflicts = ofTables(SOURCES, (replica): readonly OpenConflict[] => {
   const all = EDITED_TABLES.flatMap((edited) =>
-    edited.table.conflicts(replica).map((conflict) => {
+    [...edited.table.conflicts(replica), ...findLostWithRoom(edited, replica)].map((conflict) => {
       const { origin, version, stamp } = conflict.lost;
       const entryKey = edited.table.entryKey(conflict.key);
       const identity = JSON.stringify([entryKey, conflict.path, origin, version, stamp.wallMs]);
@@ -82,6 +86,7 @@ export class Conflicts {
     const { key, path, lost, edited, isRowDeleted } = conflict;
     const { table } = edited;
     if (isPrivate(conflict) || edited.isUnrestorable) return undefined;
+    if (findRoomDeletion(edited, key, this.context.replica)) return undefined;
     if (path.length === 0) return table.change(key, lost.value);
     if (isRowDeleted) return undefined;
 
@@ -99,6 +104,36 @@ export class Conflicts {
     const confirmation = row?.isMergeInvalid && isLast ? [table.change(key, row.value)] : [];
     return [...confirmation, dismissalTable.change(id, true)];
   }
+}
+
+/**
+ * Finds the rows that were written for a room while another Pi deleted that room. That Pi couldn't
+ * delete rows that it didn't know, so they have no conflict in their own table.
+ */
+function findLostWithRoom(edited: EditedTable, replica: Replica): Conflict<unknown>[] {
+  return edited.table.rows(replica).flatMap((row) => {
+    const deletion = findRoomDeletion(edited, row.key, replica);
+    if (deletion === undefined) return [];
+
+    const kept = { ...describeWrite(deletion), value: undefined };
+    return { key: row.key, path: [], lost: describeWrite(row), kept, isRowDeleted: true };
+  });
+}
+
+/** Returns the write that deleted the room of a row, unless the room is still in use. */
+function findRoomDeletion(edited: EditedTable, key: unknown, replica: Replica) {
+  const room = edited.roomOf?.(key);
+  const row = room === undefined ? undefined : roomTable.row(replica, room);
+  return row?.value.deleted && goneRooms(replica).has(row.key) ? row : undefined;
+}
+
+function describeWrite({
+  by,
+  author,
+  wallMs,
+  value,
+}: LwwMapWrite<unknown, unknown>): ConflictingChange {
+  return { origin: by, version: 0, stamp: { wallMs, counter: 0 }, author, value };
 }
 
 /** Whether both sides made the same choice, although their rows differ. */

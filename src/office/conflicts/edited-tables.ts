@@ -25,6 +25,8 @@ import { updateTable } from "../updates/tables.ts";
 interface Presentation<K> {
   /** Returns the name of the thing that a row is about. */
   nameOf(key: K, context: FeatureContext): string;
+  /** Returns the room that a row is a part of, if the row is deleted with that room. */
+  roomOf?(key: K): string;
   /** Picks what a person chose out of a row that also holds other data. */
   choiceIn?(row: unknown): unknown;
   /** The choice soon ends by itself, so a conflict is listed without raising an alert. */
@@ -37,15 +39,20 @@ export interface EditedTable extends Presentation<unknown> {
   readonly table: AnyLwwMap;
 }
 
+const PART_OF_ROOM: Presentation<{ readonly room: string }> = {
+  nameOf: ({ room }, context) => nameRoom(room, context),
+  roomOf: ({ room }) => room,
+};
+
 export const EDITED_TABLES: readonly EditedTable[] = [
   present(deviceTable, { nameOf: nameDevice }),
   present(devicePasswordTable, { nameOf: nameDevice }),
   present(roomTable, { nameOf: nameRoom }),
-  present(placeTable, { nameOf: nameRoom }),
-  present(calendarTable, { nameOf: ({ room }, context) => nameRoom(room, context) }),
-  present(thermostatTable, { nameOf: ({ room }, context) => nameRoom(room, context) }),
+  present(placeTable, { nameOf: nameRoom, roomOf: (room) => room }),
+  present(calendarTable, PART_OF_ROOM),
+  present(thermostatTable, PART_OF_ROOM),
   present(targetTable, {
-    nameOf: ({ room }, context) => nameRoom(room, context),
+    ...PART_OF_ROOM,
     choiceIn: (row) => mappingOf(row).value ?? mappingOf(row).preset,
     isTemporary: true,
   }),

@@ -6,6 +6,7 @@ import { officeDevices } from "../devices/devices.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
+import { goneRooms } from "../rooms/room-life.ts";
 import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
@@ -44,5 +45,8 @@ function exportRooms({ replica, use }: FeatureContext): Values {
   for (const { key } of calendarTable.rows(replica)) {
     rooms = withValue(rooms, [key.room, "calendar"], "(set)");
   }
-  return rooms;
+
+  // A deleted room can still have rows that another Pi wrote at the same time.
+  const gone = goneRooms(replica);
+  return Object.fromEntries(Object.entries(rooms).filter(([room]) => !gone.has(room)));
 }
