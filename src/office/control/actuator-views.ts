@@ -25,7 +25,7 @@ import { nextChangeDocument, nextChangeIn } from "../thermostats/next-changes.ts
 import type { Decision } from "./decide.ts";
 import type { ActuatorDocument, SwitchEventDocument } from "./schemas.ts";
 import { explainInEnglish, type Reason } from "./shared/actuator-reason.ts";
-import { switchEventTable, switchTable } from "./tables.ts";
+import { findRequest, switchEventTable } from "./tables.ts";
 
 /** An actuator as every node sees it. */
 export interface ActuatorView extends ActuatorDocument {
@@ -173,7 +173,7 @@ export function isWaiting(
   key: Pick<ActuatorView, "room" | "actuator">,
   heardRequestMs: Millis = 0,
 ): boolean {
-  return (switchTable.row(replica, key)?.wallMs ?? 0) > heardRequestMs;
+  return (findRequest(replica, key)?.wallMs ?? 0) > heardRequestMs;
 }
 
 /** Returns an actuator's recent switch events, newest first. */

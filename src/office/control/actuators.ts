@@ -17,6 +17,7 @@ import { devicesFeature } from "../devices/feature.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { lastModeChoice } from "../rooms/targets/equipment.ts";
+import { generationTable } from "../settings/device-generations.ts";
 import { type ActuatorView, actuatorViews, isWaiting, switchEventViews } from "./actuator-views.ts";
 import type { SwitchRequest } from "./changes.ts";
 import { ticketFor } from "./last-request.ts";
@@ -83,7 +84,8 @@ export class Actuators {
   switch(room: string, actuator: string, request: SwitchRequest): Result<void, WriteRefusal> {
     const found = this.switchable(room, actuator, request);
     if (!found.ok) return found;
-    const value = { ...request, ticket: this.ticketOf(found.value) };
+    const generation = generationTable.get(this.context.replica, found.value.actuator);
+    const value = { ...request, ticket: this.ticketOf(found.value), generation };
     return switchTable.set(this.context, found.value, value, BY_MQTT);
   }
 

@@ -3,12 +3,14 @@
 // deleted actuator.
 
 import type { Change } from "#base/change";
-import { ACTUATOR_KINDS } from "#base/readings/actuator";
 import { mappingOf } from "#base/settings/values";
 import type { Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { endedDevices } from "../devices/changes.ts";
+import { isDeletedDevice } from "../devices/devices.ts";
+import { deviceTable } from "../devices/tables.ts";
 import { settingRemoval } from "../settings/changes.ts";
+import { generationTable, switchedDevice } from "../settings/device-generations.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { switchTable } from "./tables.ts";
 
@@ -52,11 +54,33 @@ export function releaseDevices(changes: readonly Change[], replica: Replica): Ch
     if (advice.say === undefined) return settingRemoval(key);
     return settingsTable.change(key, { value: advice });
   });
-  return [...overrides, ...rules];
+  const generations = [...findNewGenerations(changes, replica)].map(([id, generation]) =>
+    generationTable.change(id, generation),
+  );
+  return [...overrides, ...rules, ...generations];
 }
 
-/** Returns the ID of the device that a rule switches, unless the rule is for a kind of device. */
-export function switchedDevice(rule: unknown): string | undefined {
-  const id = mappingOf(rule).switch;
-  return typeof id === "string" && !ACTUATOR_KINDS.some((kind) => kind === id) ? id : undefined;
+/** Notes in each manual override and rule which generation of its device it is meant for. */
+export function addGenerations(changes: readonly Change[], replica: Replica): Change[] {
+  const renewed = findNewGenerations(changes, replica);
+
+  return changes.map((change) => {
+    const row = mappingOf(change.value);
+    const id = settingsTable.has(change.key)
+      ? switchedDevice(row.value)
+      : switchTable.keyOf(change.key)?.actuator;
+    if (id === undefined || change.value === undefined) return change;
+
+    const generation = renewed.get(id) ?? generationTable.get(replica, id);
+    return generation === undefined ? change : { ...change, value: { ...row, generation } };
+  });
+}
+
+/** Returns the generations of the devices that `changes` add under the IDs of deleted ones. */
+function findNewGenerations(changes: readonly Change[], replica: Replica): Map<string, number> {
+  const reused = changes
+    .filter(({ value }) => value !== undefined)
+    .flatMap(({ key }) => deviceTable.keyOf(key) ?? [])
+    .filter((id) => isDeletedDevice(replica, id));
+  return new Map(reused.map((id) => [id, (generationTable.get(replica, id) ?? 0) + 1]));
 }

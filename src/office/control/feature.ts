@@ -24,13 +24,14 @@ import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { mayUseRoom } from "../rooms/permissions.ts";
 import type { RoomView } from "../rooms/views.ts";
+import { switchedDevice } from "../settings/device-generations.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { needsCooling } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { actuatorDocument, actuatorProblems } from "./actuator-views.ts";
 import { Actuators } from "./actuators.ts";
 import { Advice } from "./advice/advice.ts";
-import { releaseDevices, switchedDevice } from "./changes.ts";
+import { addGenerations, releaseDevices } from "./changes.ts";
 import { type Control, controlOperations } from "./operations.ts";
 import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
@@ -58,6 +59,7 @@ export const controlFeature: Feature<Control> = {
         requester.kind === "token" && mayUseRoom(requester, key.room, replica),
     ),
   ],
+  resolveChanges: (changes, { actuators }) => addGenerations(changes, actuators.context.replica),
   checkChanges(changes, { actuators }) {
     actuators.checkChanges(changes);
     checkRules(changes, actuators.context);

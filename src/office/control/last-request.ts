@@ -17,12 +17,12 @@ import { officeWallMs } from "../nodes/office-clock.ts";
 import { lastModeChoice } from "../rooms/targets/equipment.ts";
 import type { ActuatorControl } from "./machine/control.ts";
 import { type ManualOverride, overrideMs } from "./machine/core.ts";
-import { switchTable } from "./tables.ts";
+import { findRequest } from "./tables.ts";
 
 /** The office's time jitters slightly, so smaller changes to an expiry aren't worth a write. */
 const WAVER_MS = 30 * SECOND_MS;
 
-type Request = NonNullable<ReturnType<typeof switchTable.row>>;
+type Request = NonNullable<ReturnType<typeof findRequest>>;
 
 /**
  * Applies the last request for an actuator that this Pi serves.
@@ -63,7 +63,7 @@ export class LastRequest {
     private readonly onConfirmed: () => void,
   ) {
     const nowMs = context.clock.monotonicMs();
-    const request = heard && switchTable.row(context.replica, { room: heard.room, actuator: id });
+    const request = heard && findRequest(context.replica, { room: heard.room, actuator: id });
     this.request = request?.wallMs === heard?.wallMs ? request : undefined;
     this.room = heard?.room;
     this.modeId = heard?.modeId;
@@ -150,7 +150,7 @@ export class LastRequest {
   private hear({ id: actuator }: ActuatorDevice, room: string, nowMs: Millis): boolean {
     const { request: before, requests } = this;
     const [here, there] = [room, this.room ?? room].map((one) =>
-      switchTable.row(this.context.replica, { room: one, actuator }),
+      findRequest(this.context.replica, { room: one, actuator }),
     );
     // If the device has moved, timestamps decide between the requests for its two rooms. A request
     // that has just arrived for the current room always wins.

@@ -3,10 +3,12 @@
 
 import * as v from "valibot";
 import { MINUTE_MS } from "#base/time/time";
+import type { Replica } from "#mesh/protocol/replica/replica";
 import { keyOfParts, nameKey, numberKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { actuatorTable, OVERRIDE_MS_MAX, switchEventRecord } from "../devices/actuators/tables.ts";
+import { generationSchema, isForFormerDevice } from "../settings/device-generations.ts";
 
 /** How many switch events to keep for each actuator. For a heater, this covers about a day. */
 export const SWITCH_EVENTS_MAX = 24;
@@ -35,9 +37,17 @@ export const switchTable = lwwMap({
     ),
     /** Lets the serving Pi determine the request's age. See `last-request.ts`. */
     ticket: v.string(),
+    /** See `settings/device-generations.ts`. */
+    generation: v.optional(generationSchema),
   }),
   log: "with value",
   example: { key: { room: "lab", actuator: "heater" }, value: { state: "on", ticket: "" } },
 });
+
+/** Returns the last request for an actuator, unless it was for an earlier device with that ID. */
+export function findRequest(replica: Replica, key: { room: string; actuator: string }) {
+  const row = switchTable.row(replica, key);
+  return row && isForFormerDevice(replica, key.actuator, row.value.generation) ? undefined : row;
+}
 
 export const CONTROL_TABLES = [actuatorTable, switchEventTable, switchTable];

@@ -2,10 +2,17 @@ import * as v from "valibot";
 import { record, text, uint } from "#base/bytes/tlv";
 import { oncePer } from "#base/once-per";
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { ofTables } from "#mesh/tables/cached";
 import { singleKey, textKey } from "#mesh/tables/keys";
 import { type LwwMapRow, lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
-import { checkSetting, resolve } from "./resolve.ts";
+import {
+  generationSchema,
+  generationTable,
+  isForFormerDevice,
+  switchedDevice,
+} from "./device-generations.ts";
+import { checkSetting, resolve, type Setting } from "./resolve.ts";
 import { canBeSecret } from "./secrets.ts";
 import { FIRST_RULE_KEY, READY_RULES } from "./shared/ready-rules.ts";
 
@@ -14,6 +21,8 @@ const storedSetting = v.object({
   value: v.unknown(),
   /** For a secret: the host that it was entered for. */
   host: v.optional(v.string()),
+  /** For a rule that switches a single device. See `device-generations.ts`. */
+  generation: v.optional(generationSchema),
 });
 type Row = LwwMapRow<string, v.InferOutput<typeof storedSetting>>;
 
@@ -38,20 +47,28 @@ export const zoneTable = singleWriterTable({
   record: record({ zone: text(1, 64), rank: uint(2) }),
 });
 
-export const SETTINGS_TABLES = [settingsTable, zoneTable];
+export const SETTINGS_TABLES = [settingsTable, zoneTable, generationTable];
 
 /** Each value is checked once, however often other keys change. */
 const settingOf = oncePer(({ key, value: { value, host } }: Row) => checkSetting(key, value, host));
 
-const resolved = oncePer((rows: readonly Row[]) => {
-  const stored = new Map(rows.map((row) => [row.key, settingOf(row)]));
+/** The stored settings, and those that apply. The same object until one changes. */
+export const currentSettings = ofTables([settingsTable, generationTable], (replica) => {
+  const rows = settingsTable.rows(replica);
+  const stored = new Map(rows.map((row) => [row.key, checkRow(row, replica)]));
   const first = rows.find(({ key }) => key === FIRST_RULE_KEY);
   if (!first) stored.set(FIRST_RULE_KEY, checkSetting(FIRST_RULE_KEY, READY_RULES.stuffy));
   else if (first.value.value === null) stored.delete(FIRST_RULE_KEY);
   return { ...resolve(stored), stored };
 });
 
-/** The stored settings, and those that apply. The same object until one changes. */
-export function currentSettings(replica: Replica) {
-  return resolved(settingsTable.rows(replica));
+function checkRow(row: Row, replica: Replica): Setting {
+  const setting = settingOf(row);
+  const id = switchedDevice(setting.value);
+  if (id === undefined || !isForFormerDevice(replica, id, row.value.generation)) return setting;
+
+  const detail =
+    `This rule was written for a deleted device that also had the ID "${id}". Remove the rule, ` +
+    "and add it again if you want it to switch the new device.";
+  return { ...setting, problems: [{ place: row.key.split("."), detail }] };
 }

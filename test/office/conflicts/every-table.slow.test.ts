@@ -16,6 +16,7 @@ const NEVER_EDITED = [
   "admitted",
   "chosen-sensor",
   "confirmed-room",
+  "device-generation",
   "dismissed-conflict",
   "exclusion",
   "join-code",

@@ -104,3 +104,53 @@ test("a rule that was written during a plug's deletion doesn't switch its succes
   assert.equal(plug.isOn, false);
   assert.equal(await read("rules", "cold"), undefined);
 });
+
+test("a rule or override that arrives after a plug's ID was reused doesn't switch the new plug", async (context) => {
+  const { office, lab, hall, alerts } = await startOffice(context);
+  const plug = office.addPlug("192.0.2.51", "shelly-plus", { mac: "A8032ABE5451" });
+  const rule = { kind: "temperature", below: 30, switch: "heater" };
+  await lab.call(EDIT, { kind: "switch" });
+  await office.run(10 * SECOND_MS);
+
+  const heal = office.partition([lab], [hall]);
+  await lab.call("DELETE /v1/devices/heater");
+  await lab.call("PUT /v1/devices/heater", { ...PLUG, address: "192.0.2.51", kind: "switch" });
+  await hall.call("PUT /v1/rules/cold", rule);
+  await office.wait(hall.call("PUT /v1/actuators/lab/heater", { state: "on" }));
+  heal();
+  await office.run(2 * MINUTE_MS);
+  assert.deepEqual(plug.changes, []);
+  assert.ok((await alerts()).includes("settings-refused"));
+
+  await hall.call("PUT /v1/rules/cold", rule);
+  await office.run(20 * SECOND_MS);
+  await office.wait(hall.call("PUT /v1/actuators/lab/heater", { state: "off" }));
+  await office.run(10 * SECOND_MS);
+  assert.deepEqual(plug.changes, ["on", "off"]);
+});
+
+test("a room's first target is shown as lost if the room was deleted meanwhile", async (context) => {
+  const { office, lab, race, conflicts } = await startOffice(context);
+  await lab.call("POST /v1/rooms", { name: "Store" });
+  await office.run(5 * SECOND_MS);
+  await race(["PUT /v1/targets/store/temperature", { value: 22 }], ["DELETE /v1/rooms/store"]);
+
+  const [{ id, key, lost, can_restore } = assert.fail("no conflict")] = await conflicts();
+  assert.deepEqual([key, lost.value, can_restore], ["target/store/temperature", 22, false]);
+
+  await lab.call(`DELETE /v1/conflicts/${id}`);
+  await office.run(5 * SECOND_MS);
+  assert.deepEqual(await conflicts(), []);
+});
+
+test("an import that moves a room's last heater keeps a mode that the file lists", async (context) => {
+  const { lab } = await startOffice(context);
+  const importFile = () =>
+    lab.call<Values>("PUT /v1/office-file", {
+      devices: { heater: { room: "hall" } },
+      rooms: { lab: { thermostat: { mode: "heat" } } },
+    });
+
+  assert.equal((await importFile()).changed, true);
+  assert.equal((await importFile()).changed, false);
+});
