@@ -6,7 +6,7 @@ import { inRepository } from "../../support/repository.ts";
 import { startWorker } from "../start-worker.ts";
 import type { PlantedWork } from "./planted-worker.ts";
 
-/** A mistake in one file of `src/mesh`: `from` must occur there exactly once. */
+/** A mistake in one file: `from` must occur there exactly once. */
 export interface Mistake {
   readonly file: string;
   readonly from: string;
@@ -15,24 +15,32 @@ export interface Mistake {
 
 /** The text of the mistake's file with the mistake in it. Throws if the file has changed. */
 function sourceWith({ file, from, to }: Mistake): string {
-  const text = readFileSync(inRepository(`src/mesh/${file}`), "utf8");
-  assert.equal(
-    text.split(from).length,
-    2,
-    `src/mesh/${file} no longer has this text once:\n${from}`,
-  );
+  const text = readFileSync(inRepository(file), "utf8");
+  assert.equal(text.split(from).length, 2, `${file} no longer has this text once:\n${from}`);
   return text.replace(from, () => to);
 }
 
-/** Runs seeds and scenarios with the mistake. Returns the first failure, or undefined. */
+/** Runs seeds and scenarios with a mistake in `src/mesh`. Returns the first failure, if any. */
 export async function noticed(
   mistake: Mistake,
   { seeds = [], scenarios = [] }: Partial<Pick<PlantedWork, "seeds" | "scenarios">>,
 ): Promise<string | undefined> {
+  const inMesh = { ...mistake, file: `src/mesh/${mistake.file}` };
+  return runPlanted(inMesh, new URL("./planted-worker.ts", import.meta.url), { seeds, scenarios });
+}
+
+/**
+ * Runs a script in a worker, and returns its first message. The script gets `work` together with a
+ * `ReplacedModule` that contains the mistake. The mistake's path is relative to the repository.
+ */
+export function runPlanted(
+  mistake: Mistake,
+  script: URL,
+  work: object,
+): Promise<string | undefined> {
   const { code: source } = transformSync(sourceWith(mistake), { loader: "ts", format: "esm" });
-  const url = pathToFileURL(inRepository(`src/mesh/${mistake.file}`)).href;
-  const work: PlantedWork = { url, source, seeds, scenarios };
-  const worker = startWorker(new URL("./planted-worker.ts", import.meta.url), work);
+  const url = pathToFileURL(inRepository(mistake.file)).href;
+  const worker = startWorker(script, { ...work, url, source });
 
   return new Promise((resolve, reject) => {
     worker.once("message", resolve);

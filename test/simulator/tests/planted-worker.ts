@@ -1,26 +1,14 @@
-import { register } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
+import { type ReplacedModule, replaceModule } from "../replace-module.ts";
 
 /** A module whose source is replaced, and what to run with it. */
-export interface PlantedWork {
-  readonly url: string;
-  readonly source: string;
+export interface PlantedWork extends ReplacedModule {
   readonly seeds: readonly number[];
   readonly scenarios: readonly string[];
 }
 
-/** Serves the changed source instead of the file. It runs in Node's loader thread. */
-const HOOKS = `
-  let planted;
-  export function initialize(data) { planted = data; }
-  export async function load(url, context, next) {
-    if (url !== planted.url) return next(url, context);
-    return { format: "module", shortCircuit: true, source: planted.source };
-  }
-`;
-
-const { url, source, seeds, scenarios } = workerData as PlantedWork;
-register(`data:text/javascript,${encodeURIComponent(HOOKS)}`, { data: { url, source } });
+const { seeds, scenarios, ...planted } = workerData as PlantedWork;
+replaceModule(planted);
 
 // Loaded only now, so that they get the changed module.
 const { SCENARIOS } = await import("../scenarios/all.ts");
