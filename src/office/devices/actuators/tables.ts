@@ -1,14 +1,17 @@
 // The feature `control` writes these rows. They lie here, because earlier features read them.
 
 import { bytes, nested, oneOf, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
+import type { NodeId } from "#base/id";
 import { type Switched, UNIT_MODES } from "#base/readings/actuator";
 import { compareStamps } from "#base/time/hlc";
 import { HOUR_MS } from "#base/time/time";
+import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { nameKey } from "#mesh/tables/keys";
 import type { HeardRow } from "#mesh/tables/single-writer-table";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
-import { type ActuatorDevice, isInNetwork } from "../devices.ts";
+import type { ToWrite } from "#mesh/tables/table";
+import { type ActuatorDevice, isInNetwork, officeDevices } from "../devices.ts";
 
 /**
  * The strength of a request to run. If a room's heating and cooling both want to, the higher wins.
@@ -151,6 +154,7 @@ export const actuatorTable = singleWriterTable({
     ageMs: actuator.ageMs + moreMs,
     request: request && { ...request, leftMs: Math.max(0, request.leftMs - moreMs) },
   }),
+  kept: keepLastRows,
   lists: ["actuators", "thermostats"],
 });
 
@@ -170,4 +174,24 @@ export function rowsOf(replica: Replica, device: ActuatorDevice): readonly Actua
         (left.value.isOver ?? 0) - (right.value.isOver ?? 0) ||
         compareStamps(right.entry.stamp, left.entry.stamp),
     );
+}
+
+/**
+ * Copies the rows of the network devices that a removed Pi was the last to control. The Pi that
+ * takes over then continues their manual overrides, trips and run times, as in any other failover.
+ */
+function keepLastRows(replica: Replica, self: NodeId, removed: readonly Entry[]): ToWrite[] {
+  return removed.flatMap((entry) => {
+    const last = actuatorTable.read(entry);
+    const device = last && officeDevices(replica).get(last.key);
+    if (last === undefined || device?.role !== "actuator" || !isInNetwork(device)) return [];
+
+    const isContinued = rowsOf(replica, device).some(
+      ({ origin, value }) =>
+        value.version >= last.value.version || (origin === self && value.isOver !== 1),
+    );
+    if (isContinued) return [];
+
+    return { key: entry.key, value: actuatorTable.encode({ ...last.value, isOver: 1 }) };
+  });
 }
