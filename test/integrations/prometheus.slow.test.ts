@@ -96,6 +96,7 @@ test("Grafana's panels and the alert rules have the rooms' values, also after a 
   const office = await dyingSensors(context);
   // This Pi has the address of the first. So Prometheus gets each series twice, and must count one.
   await office.pi.office.add("lab-pi", "lab");
+  await office.pi.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   await office.pi.call("PUT /v1/targets/hall/temperature", { value: 22 });
   const text = (await ask(office.port, "/metrics")).text;
   const lint = spawnSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" });
