@@ -240,10 +240,18 @@ devices:
 
 test("an import removes only with --prune, and only in the sections of the file", async () => {
   const rule = (limit: string) => `rules:\n  cold: { kind: temperature, ${limit}, say: Brr }\n`;
-  const text = `${rule("below: 18")}devices:\n  shed: { platform: push, pi: lab-pi }\n`;
+  const text = `${rule("above: null, below: 18")}devices:\n  shed: { platform: push, pi: lab-pi }\n`;
   const ids = async () => Object.keys(parse(await output("settings export")).devices);
   await importing(rule("above: 30"));
-  assert.equal((await importing(text)).stdout, "set setting/rules.cold\nset device/shed\n");
+  assert.deepEqual((await importing(text)).stdout.trimEnd().split("\n"), [
+    "set setting/rules.cold",
+    "  above: 30 -> (not set)",
+    "  below: (not set) -> 18",
+    "set device/shed",
+    '  name: (not set) -> "shed"',
+    '  platform: (not set) -> "push"',
+    '  pi: (not set) -> "lab-pi"',
+  ]);
   assert.doesNotMatch(await output("settings show rules.cold"), /above/);
   assert.match(
     (await importing(text, "--prune --dry-run")).stdout,

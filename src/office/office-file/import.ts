@@ -70,7 +70,7 @@ export function importChanges(
   const inOldSections = convertOldFile(context, given, mappingOf(keptDevices));
 
   const cleared = findClearedKeys(given);
-  const file = unlisted === "keep" ? completeItems(given, withRoomNames(context, now)) : given;
+  const file = unlisted === "keep" ? completeItems(given, findKeptValues(context, now)) : given;
   removeEmptyKeys(officeFileSchema, file);
   // A connection is checked later, as a whole, because the file can leave out its secrets.
   const mistakes = findProblems(officeFileSchema, file).filter(
@@ -124,13 +124,16 @@ function keepListed(
   return [...rows, ...settingRows].filter(({ key }) => endangered.has(key));
 }
 
-/** An export leaves out a room's name if only a Pi's file has it, but an import must keep it. */
-function withRoomNames({ use }: FeatureContext, exported: Values): Values {
-  const named = use(roomsFeature)
+/**
+ * Returns the values with which the items of a file are completed. An export leaves out a room's
+ * name if only a Pi's file has it, but an import must keep that name. Modes are left out, because
+ * only a mode that the file itself lists may turn on the thermostat of a new heater.
+ */
+function findKeptValues({ use }: FeatureContext, exported: Values): Values {
+  const patches = use(roomsFeature)
     .known()
-    .filter(({ name }) => name !== undefined)
-    .map(({ room, name }) => [room, { name }]);
-  return { ...exported, rooms: mergePatch(Object.fromEntries(named), exported.rooms) };
+    .map(({ room, name }) => [room, { ...(name && { name }), thermostat: { mode: null } }]);
+  return { ...exported, rooms: mergePatch(exported.rooms, Object.fromEntries(patches)) };
 }
 
 /** Deletes the row for a key that is null in the file, if that key has a row of its own. */
@@ -208,6 +211,11 @@ function deviceChanges(context: FeatureContext, devices: Values, mistakes: Confi
     const { password, ...given } = mappingOf(entry);
     const add = (keys: readonly unknown[], message: string) =>
       mistakes.push({ keys: ["devices", id, ...keys], message });
+    if (entry === null && officeDevices(context.replica).has(id)) {
+      add([], "This device has no settings. To remove it, leave it out and import with --prune.");
+      return [];
+    }
+
     if (!DEVICE_ID_PATTERN.test(id))
       add([], 'An ID can have up to 40 lower-case letters, digits, "-" and "_".');
     if (typeof (password ?? "") !== "string")

@@ -16,11 +16,21 @@ export function completeItems(file: Values, current: Values): Values {
   const sections = ITEM_SECTIONS.filter((section) => isMapping(file[section])).map((section) => {
     const items = Object.entries(mappingOf(file[section])).map(([id, patch]) => [
       id,
-      mergePatch(valueAt(current, [section, id]), patch),
+      completeItem(valueAt(current, [section, id]), patch),
     ]);
     return [section, Object.fromEntries(items)];
   });
   return { ...file, ...Object.fromEntries(sections) };
+}
+
+/** A null that clears nothing stays in the item, so that a misspelt key is still reported. */
+function completeItem(current: unknown, patch: unknown): unknown {
+  if (!isMapping(patch)) return patch;
+
+  const unused = Object.entries(patch).filter(
+    ([name, value]) => value === null && valueAt(current, [name]) === undefined,
+  );
+  return { ...mappingOf(mergePatch(current, patch)), ...Object.fromEntries(unused) };
 }
 
 /** Returns the paths of the keys that a file sets to null. A whole section can't be cleared. */

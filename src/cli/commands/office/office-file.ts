@@ -4,9 +4,17 @@ import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import { ok } from "#base/result";
 import { isMapping, mappingOf, SECRET_NAME, type Values } from "#base/settings/values";
-import { type ConfigMistake, EMPTY_KEY, parseFile, type YamlFile } from "#config/check";
+import {
+  type ConfigMistake,
+  EMPTY_KEY,
+  findProblems,
+  parseFile,
+  type YamlFile,
+} from "#config/check";
 import { readFile } from "#config/load";
-import { keysAsWritten } from "#config/renamed-keys";
+import { officeFileSchema } from "#config/office-schema";
+import { keysAsWritten, renameOldKeys } from "#config/renamed-keys";
+import { deviceSchema } from "#firmware-bridge/catalogue";
 import { type ImportedChange, importResultSchema } from "#office/office-file/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
@@ -83,7 +91,7 @@ export async function readOfficeFile(
     problems.push({ keys: [], message: "The file must contain settings as YAML keys and values." });
   if (problems.length > 0) throw fileError(file, problems);
 
-  const empty = file.explain(removeBlankKeys(file, values));
+  const empty = file.explain(removeBlankKeys(file, mappingOf(values)));
   for (const line of [...file.warnings, ...empty]) cli.stderr(`warning: ${line}\n`);
   return { ...file, values: mappingOf(values) };
 }
@@ -92,18 +100,38 @@ export async function readOfficeFile(
  * Removes the keys that were left without a value, and returns a warning for each, except for empty
  * sections. YAML reads such a key as null, which would clear a setting by accident.
  */
-function removeBlankKeys(file: YamlFile, value: unknown, path: unknown[] = []): ConfigMistake[] {
-  if (Array.isArray(value)) {
-    return value.flatMap((item, at) => removeBlankKeys(file, item, [...path, at]));
-  }
+function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
+  const mistaken = findMistakenKeys(values);
 
-  return Object.entries(mappingOf(value)).flatMap(([name, inner]) => {
-    const keys = [...path, name];
-    if (inner !== null || file.isExplicitNull(keys)) return removeBlankKeys(file, inner, keys);
+  const visit = (value: unknown, path: readonly unknown[]): ConfigMistake[] => {
+    if (Array.isArray(value)) return value.flatMap((item, at) => visit(item, [...path, at]));
 
-    Reflect.deleteProperty(mappingOf(value), name);
-    return path.length === 0 ? [] : { keys, message: EMPTY_KEY };
+    return Object.entries(mappingOf(value)).flatMap(([name, inner]) => {
+      const keys = [...path, name];
+      if (inner !== null) return visit(inner, keys);
+      if (file.isExplicitNull(keys) || mistaken.includes(keys.join("."))) return [];
+
+      Reflect.deleteProperty(mappingOf(value), name);
+      return path.length === 0 ? [] : { keys, message: EMPTY_KEY };
+    });
+  };
+  return visit(values, []);
+}
+
+/** Returns the paths of misspelt keys and empty devices, which the Pi must get to report them. */
+function findMistakenKeys(values: Values): string[] {
+  const copy = structuredClone(values);
+  renameOldKeys(copy);
+  const listUnknown = (mistakes: readonly ConfigMistake[]) =>
+    mistakes.filter(({ isUnknownKey }) => isUnknownKey).map(({ keys }) => keys.join("."));
+
+  const inDevices = Object.entries(mappingOf(copy.devices)).flatMap(([id, device]) => {
+    if (device === null) return `devices.${id}`;
+
+    const { password: _, ...settings } = mappingOf(device);
+    return listUnknown(findProblems(deviceSchema, settings)).map((key) => `devices.${id}.${key}`);
   });
+  return [...listUnknown(findProblems(officeFileSchema, copy)), ...inDevices];
 }
 
 function fileError(file: YamlFile, problems: readonly ConfigMistake[]): ExitError {
