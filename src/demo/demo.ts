@@ -213,10 +213,15 @@ async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPort
     // Another Pi than the lab's switches the heater, so that the thermometer outlives it.
     if (office.rooms.some(({ key }) => key === HEATER.room)) await addHeater(node, ended);
     await addAirConditioner(node, ended);
-    await furnish(node, office, outside).catch(warn);
-    await turnOnCooling(node, ended).catch(warn);
   });
   await Promise.all(begun);
+
+  // A thermostat can only be turned on once its heater has been added.
+  const [first] = nodes;
+  if (first === undefined) return;
+
+  await furnish(first, office, outside).catch(warn);
+  await turnOnCooling(first, ended).catch(warn);
 }
 
 /** Waits until each node has heard from all others. Rejects if that takes too long. */

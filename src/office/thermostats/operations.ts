@@ -96,7 +96,7 @@ function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocumen
   return found;
 }
 
-/** Refuses changes that would have no effect. An administrator may set a room up in advance. */
+/** Refuses changes that would have no effect. An import may add the devices at the same time. */
 export function checkThermostatChanges(
   changes: readonly Change[],
   thermostats: Thermostats,

@@ -11,7 +11,6 @@ import type { ThermostatMode } from "#config/shared/thermostat-modes";
 import type { FeatureContext } from "#feature/feature";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ONLY } from "#mesh/tables/keys";
-import { FALLBACK_WALL_MS } from "#mesh/tables/lww-map";
 import { equipmentByRoom, resolveMode } from "../rooms/targets/equipment.ts";
 import { hasChosenTemperature } from "../rooms/targets/stored-targets.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
@@ -76,10 +75,9 @@ export function outdatedModeChanges(changes: readonly Change[], replica: Replica
   return [...predictEquipment(changes, replica).keys()].flatMap((room) => {
     if (before.has(room) || !hasChosenTemperature(replica, room)) return [];
 
+    // A mode that this Pi already knows is deleted by `unusedModeChanges`.
     const key = { room, field: "mode" } as const;
-    const stored = thermostatTable.row(replica, key);
-    const wasChosen = stored !== undefined && stored.wallMs !== FALLBACK_WALL_MS;
-    return wasChosen ? [] : thermostatTable.change(key);
+    return thermostatTable.row(replica, key) ? [] : thermostatTable.change(key);
   });
 }
 

@@ -11,13 +11,19 @@ export function findConsequences(wishes: readonly Wish[], before: Shown): Wish[]
     .filter((room) => !stillHeated.includes(room))
     .map((room) => `thermostat/${room}/mode`);
 
+  // A room's first heater starts with a thermostat that is off.
+  const leftovers = [...new Set(stillHeated)]
+    .filter((room) => !listHeatedRooms(before).includes(room))
+    .map((room) => `thermostat/${room}/mode`)
+    .filter((key) => Object.values(before.things.get(key) ?? {}).includes("heat"));
+
   // A rule for a single device goes with that device, and never passes to a new one.
   const ended = wishes.filter(({ type }) => type !== "edit").map(({ key }) => key);
   const rules = listThings(before, "setting/rules.")
     .filter(({ fields }) => ended.includes(`device/${fields.switch}`))
     .map(({ key }) => key);
 
-  return [...modes, ...rules]
+  return [...modes, ...leftovers, ...rules]
     .filter((key) => !wishes.some((wish) => wish.key === key))
     .map(deletion);
 }

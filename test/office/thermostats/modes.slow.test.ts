@@ -65,6 +65,15 @@ for (const [departure, depart] of Object.entries(DEPARTURES)) {
   });
 }
 
+test("a mode that was left in a room without heaters starts no new heater", async (context) => {
+  const { pi, observe } = await coldLab(context, []);
+  await pi.call("PUT /v1/office-file", { rooms: { lab: { thermostat: { mode: "heat" } } } });
+
+  const devices = { first: { ...FIRST, pi: "lab-pi" } };
+  await pi.call("PUT /v1/office-file", { rooms: { lab: { floor: "2" } }, devices });
+  assert.deepEqual(await observe("first"), ["off", "off"]);
+});
+
 test("a thermostat stays on for as long as its room has a heater", async (context) => {
   const { pi, observe } = await coldLab(context, [FIRST, SECOND]);
   await pi.call(THERMOSTAT, { mode: "heat" });

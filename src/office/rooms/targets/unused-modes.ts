@@ -12,20 +12,27 @@ import { thermostatTable } from "./tables.ts";
 
 /**
  * Returns the deletions of the modes that these changes leave without a device. The device may have
- * been deleted, moved or given another use. A mode that the same request sets is stored afterwards.
+ * been deleted, moved or given another use. A mode that the same request sets is stored instead.
+ *
+ * A mode can still be left behind, for example if two Pis each delete one of a room's two heaters.
+ * Such a mode is deleted when its room gets a device that it would start.
  */
 export function unusedModeChanges(changes: readonly Change[], replica: Replica): Change[] {
   const remaining = predictEquipment(changes, replica);
+  const present = equipmentByRoom(replica);
+  if (remaining === present) return [];
 
-  return [...equipmentByRoom(replica)].flatMap(([room, before]) => {
+  return [...new Set([...present.keys(), ...remaining.keys()])].flatMap((room) => {
     const key = { room, field: "mode" } as const;
+    const before = present.get(room);
     const after = remaining.get(room);
     // We also delete a mode that we don't know of, because another Pi may be setting it right now.
     if (after === undefined) return thermostatTable.change(key);
 
     const mode = thermostatTable.get(replica, key);
-    const isUnused = resolveMode(mode, before) !== "off" && resolveMode(mode, after) === "off";
-    return isUnused ? thermostatTable.change(key) : [];
+    const wasOff = before === undefined || resolveMode(mode, before) === "off";
+    const isOff = resolveMode(mode, after) === "off";
+    return wasOff === isOff ? [] : thermostatTable.change(key);
   });
 }
 
