@@ -72,7 +72,7 @@ export class Turn {
     const response = await this.site.send(this.pi, request, body);
     if (response === undefined) return false;
 
-    this.site.record(this.pi, [...findConsequences(wishes, this.shown), ...wishes]);
+    this.record(wishes);
     return true;
   }
 
@@ -87,7 +87,11 @@ export class Turn {
       !changes.some((change) => change.key === key),
       `reused ID: ${key} has existed before`,
     );
-    this.site.record(this.pi, [creation(key, body)]);
+    this.record([creation(key, body)]);
+  }
+
+  private record(wishes: readonly Wish[]): void {
+    this.site.record(this.pi, [...findConsequences(wishes, this.shown), ...wishes]);
   }
 
   /** They are sorted by this field, because their IDs change when a history is shortened. */
