@@ -17,7 +17,7 @@ import { officeWallMs } from "../nodes/office-clock.ts";
 import { lastModeChoice } from "../rooms/targets/equipment.ts";
 import type { ActuatorControl } from "./machine/control.ts";
 import { type ManualOverride, overrideMs } from "./machine/core.ts";
-import { findRequest } from "./tables.ts";
+import { findRequest, switchTable } from "./tables.ts";
 
 /** The office's time jitters slightly, so smaller changes to an expiry aren't worth a write. */
 const WAVER_MS = 30 * SECOND_MS;
@@ -157,7 +157,8 @@ export class LastRequest {
     const hasArrived = this.seen?.room === room && this.seen.wallMs !== here?.wallMs;
     this.seen = { room, wallMs: here?.wallMs };
     const isHere = here !== undefined && (hasArrived || here.wallMs >= (there?.wallMs ?? 0));
-    const request = isHere ? here : there;
+    const known = isHere ? here : there;
+    const request = findMissedOff(this.context.replica, actuator, known) ?? known;
     this.request = request;
     this.room = request?.key.room ?? this.room ?? room;
     if (request?.wallMs === before?.wallMs && request?.value.state === before?.value.state) {
@@ -165,7 +166,7 @@ export class LastRequest {
     }
     this.heardMs = nowMs;
     // A token that is restricted to the previous room must not be able to switch the device on.
-    this.arrival = isHere && requests.isNew(here.value.ticket) ? "new" : "late";
+    this.arrival = isHere && request === here && requests.isNew(here.value.ticket) ? "new" : "late";
     // An MQTT request may come from a program that keeps repeating it, so it never resets a trip.
     const mayReset = this.arrival === "new" && isAuthenticated(request?.author);
     if (mayReset && request?.value.state !== "off") this.onConfirmed();
@@ -194,6 +195,20 @@ export class LastRequest {
       rowsOf(this.context.replica, device).some((row) => obeys(row.value))
     );
   }
+}
+
+/**
+ * Returns an actuator's newest request if it is "off" and newer than `known`. The device may have
+ * been moved out of that request's room before any Pi served it there.
+ */
+function findMissedOff(replica: Replica, actuator: string, known: Request | undefined) {
+  // A request from a clock that is far ahead would beat all later ones, so it is left out.
+  const [newest] = switchTable
+    .rows(replica)
+    .filter(({ key, wallMs }) => key.actuator === actuator && wallMs > (known?.wallMs ?? 0))
+    .filter(({ wallMs }) => wallMs <= replica.clock.latest.wallMs)
+    .sort((left, right) => right.wallMs - left.wallMs);
+  return newest?.value.state === "off" ? findRequest(replica, newest.key) : undefined;
 }
 
 /**

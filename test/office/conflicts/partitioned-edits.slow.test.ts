@@ -154,3 +154,16 @@ test("an import that moves a room's last heater keeps a mode that the file lists
   assert.equal((await importFile()).changed, true);
   assert.equal((await importFile()).changed, false);
 });
+
+test("an override to off follows a plug that is moved before its Pi hears of it", async (context) => {
+  const { office, plug, lab, hall } = await startOffice(context);
+  const heal = office.partition([lab], [hall]);
+  await hall.call(EDIT, { room: "hall" });
+  await office.wait(hall.call("PUT /v1/actuators/hall/heater", { state: "off" }));
+  await hall.call(EDIT, { room: "lab" });
+  await hall.call("PATCH /v1/thermostats/lab", { mode: "heat" });
+  heal();
+
+  await office.run(3 * MINUTE_MS);
+  assert.equal(plug.isOn, false);
+});
