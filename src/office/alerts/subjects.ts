@@ -12,6 +12,7 @@ import { deviceDocuments, deviceSubject } from "../devices/status.ts";
 import { networkFeature } from "../network/feature.ts";
 import { hostSubject } from "../network/problems.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { findNodeView } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 
 export interface SubjectState {
@@ -46,9 +47,11 @@ function officeState({ use }: FeatureContext): SubjectState {
   return { subject: THE_OFFICE, room: "", canTell: () => !use(nodesFeature).isInSmallerPart() };
 }
 
-function piState({ use }: FeatureContext, id: string): SubjectState | undefined {
-  const pis = use(nodesFeature).list();
-  const pi = pis.find((one) => one.id === id);
+function piState(
+  { use, replica, self, clock }: FeatureContext,
+  id: string,
+): SubjectState | undefined {
+  const pi = findNodeView(replica, self, clock.monotonicMs(), use(nodesFeature).arrivals(), id);
   if (pi === undefined) return undefined;
 
   const { name, room, state } = pi;

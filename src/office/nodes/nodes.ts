@@ -96,6 +96,18 @@ export function nodeViews(
     .sort((left, right) => compareTexts(left.name, right.name));
 }
 
+/** Returns one of `nodeViews` without computing the others, or undefined for an unknown ID. */
+export function findNodeView(
+  replica: Replica,
+  self: NodeId,
+  nowMs: Millis,
+  arrivals: Arrivals,
+  id: string,
+): NodeView | undefined {
+  const found = namedNodes(replica, self, nowMs, arrivals).find(({ node }) => node.origin === id);
+  return found && nodeView(found, contactWith(replica, self, nowMs, found.node));
+}
+
 /** The room in which a node is, or "". */
 export function roomOfNode(node: OriginState | undefined): string {
   const room = statedBy(node)?.room ?? "";
