@@ -74,6 +74,19 @@ test("an invalid merge switches the device off until someone settles it", async 
   assert.ok(!(await alerts()).includes("device-failing"));
 });
 
+test("a new name that lost to a room's deletion is shown, even if both chose it", async (context) => {
+  const { office, lab, hall, conflicts } = await startOffice(context);
+  await lab.call("POST /v1/rooms", { name: "Attic" });
+  await office.run(5 * SECOND_MS);
+
+  for (const pi of [lab, hall]) await pi.call("PATCH /v1/rooms/attic", { name: "Loft" });
+  await lab.call("DELETE /v1/rooms/attic");
+  await office.run(5 * SECOND_MS);
+
+  const [conflict] = await conflicts();
+  assert.equal(conflict?.lost.value, "Loft");
+});
+
 test("the first edits of a room, a Pi and the built-in rule are merged", async (context) => {
   const { lab, race, read, conflicts } = await startOffice(context);
   await race(["PATCH /v1/rooms/hall", { name: "Lobby" }], ["PATCH /v1/rooms/hall", { floor: "2" }]);

@@ -123,9 +123,10 @@ export function mergeWrites(winner: RowWrite, writes: readonly RowWrite[]): RowS
   return recordLosses({ value, edits }, writes);
 }
 
-/** Adds the edits of `writes` that are neither replaced nor part of `state`, marked as lost. */
+/** Marks the edits of ranked `writes` as lost if they are neither replaced nor part of `state`. */
 export function recordLosses(state: RowState, writes: readonly RowWrite[]): RowState {
   const edits = state.edits.filter(({ lost }) => lost === undefined);
+  const priority = writes[0]?.priority;
 
   for (const write of writes) {
     const open = write.edits.filter(
@@ -138,7 +139,10 @@ export function recordLosses(state: RowState, writes: readonly RowWrite[]): RowS
       if (hasLostRow && edit.path.length > 0 && edit.lost === undefined) continue;
 
       const value = valueAt(write.value, edit.path);
-      if (edit.lost === undefined && isSameJson(value, valueAt(state.value, edit.path))) continue;
+      // A value that marks its row as deleted can still have fields, but they aren't in effect.
+      const inEffect = write.priority === priority ? valueAt(state.value, edit.path) : undefined;
+      if (edit.lost === undefined && isSameJson(value, inEffect)) continue;
+
       edits.push({ ...edit, lost: edit.lost ?? { value } });
     }
   }
