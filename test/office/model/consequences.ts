@@ -23,9 +23,14 @@ export function findConsequences(wishes: readonly Wish[], before: Shown): Wish[]
     .filter(({ fields }) => ended.includes(`device/${fields.switch}`))
     .map(({ key }) => key);
 
-  return [...modes, ...leftovers, ...rules]
-    .filter((key) => !wishes.some((wish) => wish.key === key))
-    .map(deletion);
+  return [...modes, ...leftovers, ...rules].flatMap((key): Wish | [] => {
+    const named = wishes.find((wish) => wish.key === key);
+    if (named === undefined) return deletion(key);
+
+    // Asking to keep a value that would otherwise be deleted is a new choice of that value.
+    const isKept = named.type === "edit" && Object.keys(named.fields).length === 0;
+    return isKept ? { ...named, fields: before.things.get(key) ?? {} } : [];
+  });
 }
 
 function applyWishes(wishes: readonly Wish[], before: Shown): Shown {

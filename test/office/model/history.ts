@@ -12,6 +12,7 @@ import { statusFeature } from "#office/status/feature";
 import { updatesFeature } from "#office/updates/feature";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memory-office.ts";
 import { EVENTS } from "./events.ts";
+import type { Shown } from "./ledger.ts";
 import { creation } from "./ledger.ts";
 import { findDemands, type Situation } from "./relays.ts";
 import {
@@ -41,6 +42,8 @@ const STEP_COUNT = 30;
 const PAUSES_S = [0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 1, 1, 1, 5, 25];
 /** How long a relay can take to follow. The slowest case is a plug's own timer of two minutes. */
 const FOLLOW_MS = 2.5 * MINUTE_MS;
+/** The readings of a Pi that has died count for this long. */
+const NOTICE_MS = 30 * SECOND_MS;
 const CHECK_EVERY_MS = 15 * SECOND_MS;
 
 export interface Step extends Choices {
@@ -112,6 +115,7 @@ class History {
   readonly reached = new Set<string>();
   /** When someone last wanted each plug to be on, by its address. */
   private readonly wantedMs = new Map<string, Millis>();
+  private recent: { readonly shown: Shown; readonly atMs: Millis }[] = [];
 
   constructor(private readonly site: Site) {}
 
@@ -189,9 +193,14 @@ class History {
 
   private async readSituation(pi: MemoryPi): Promise<Situation> {
     const { site } = this;
+    const shown = await site.readShown(pi);
+    this.recent = this.recent.filter(({ atMs }) => site.nowMs - atMs <= NOTICE_MS);
+    this.recent.push({ shown, atMs: site.nowMs });
+
     return {
       ledger: site.ledgerOf(pi),
-      shown: await this.site.readShown(pi),
+      shown,
+      recentlyShown: this.recent.map((earlier) => earlier.shown),
       probes: site.readProbes(),
     };
   }

@@ -12,6 +12,8 @@ export interface Wish {
   /** The thing that it concerns, such as "device/heater-x7k2". */
   readonly key: string;
   readonly fields: Fields;
+  /** The fields that the person left as they were, and that someone else may therefore change. */
+  readonly unchanged?: readonly string[];
 }
 
 /** A wish that a Pi has acknowledged. */
@@ -115,6 +117,8 @@ export class Ledger {
       const actual = shown.things.get(key)?.[field];
 
       for (const change of this.latest(key, field)) {
+        if (change.unchanged?.includes(field)) continue;
+
         const wanted = this.expectedValue(change, field);
         if (isDeepStrictEqual(actual, wanted) || isShownAsLost(change, field, shown)) continue;
 

@@ -23,6 +23,8 @@ export interface Situation {
   readonly shown: Shown;
   /** By their serial numbers. */
   readonly probes: ReadonlyMap<unknown, Probe>;
+  /** What the Pis have shown within the time that it takes them to notice a dead Pi. */
+  readonly recentlyShown: readonly Shown[];
 }
 
 /** A reason for a relay to be on. Unless it is certain, the relay may also be off. */
@@ -96,11 +98,16 @@ function demandBelow(
   limitDegC: number,
   reason: Demand["reason"],
   room: unknown,
-  { ledger, shown, probes }: Situation,
+  { ledger, shown, probes, recentlyShown }: Situation,
 ): Demand[] {
   const counting = listThings(shown, "device/").flatMap(({ key, fields }) => {
     const probe = probes.get(fields.id);
-    if (probe === undefined || roomOf(shown, fields) !== room) return [];
+    const isInRoom = (office: Shown) => roomOf(office, office.things.get(key) ?? {}) === room;
+    if (probe === undefined) return [];
+
+    // If a probe is moved just after its Pi has died, its last reading is still of its former room.
+    const wasInRoom = probe.degC === undefined && recentlyShown.some(isInRoom);
+    if (!isInRoom(shown) && !wasInRoom) return [];
 
     const isChosen = ledger.latest(key, "counts_for_room").length > 0;
     const counts = isChosen ? fields.counts_for_room !== false : probe.place === "room";

@@ -145,7 +145,10 @@ function pickRoomPatch(turn: Turn, room: string): Fields {
 function wishForRoom(turn: Turn, room: string, patch: Fields): Wish {
   const key = `room/${room}`;
   if (!turn.site.ledgerOf(turn.pi).isGone(key)) return turn.edit(key, patch);
-  return creation(key, { ...turn.shown.things.get(key), ...patch });
+
+  const before = turn.shown.things.get(key) ?? {};
+  const unchanged = Object.keys(before).filter((field) => !(field in turn.edit(key, patch).fields));
+  return { ...creation(key, { ...before, ...patch }), unchanged };
 }
 
 async function editRoom(turn: Turn) {
