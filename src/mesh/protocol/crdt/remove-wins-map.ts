@@ -140,7 +140,8 @@ export function recordLosses(state: RowState, writes: readonly RowWrite[]): RowS
 
       const value = valueAt(write.value, edit.path);
       // A value that marks its row as deleted can still have fields, but they aren't in effect.
-      const inEffect = write.priority === priority ? valueAt(state.value, edit.path) : undefined;
+      const isComparable = write.priority === priority || edit.path.length === 0;
+      const inEffect = isComparable ? valueAt(state.value, edit.path) : undefined;
       if (edit.lost === undefined && isSameJson(value, inEffect)) continue;
 
       edits.push({ ...edit, lost: edit.lost ?? { value } });
