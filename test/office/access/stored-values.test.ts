@@ -9,6 +9,7 @@ import { ACCESS_TABLES } from "#office/access/tables";
 import { phoneChange } from "#office/people/changes";
 import { roomChange, targetChange } from "#office/rooms/changes";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
+import { thermostatTable } from "#office/rooms/targets/tables";
 import { devicesOf } from "../../support/devices.ts";
 import type { MemoryPi, Sender } from "../../support/memory-office.ts";
 import {
@@ -44,11 +45,11 @@ async function heat(pi: MemoryPi, rooms: readonly string[], sender: Sender): Pro
     rooms.flatMap((room) => [
       roomChange({ room }, {}),
       targetChange(room, "temperature", 24, null),
-      { key: `thermostat/${room}/mode`, value: "heat" },
     ]),
     sender,
   );
-  await pi.change(devicesOf(pi.host, { actuators }), sender);
+  const modes = rooms.map((room) => thermostatTable.change({ room, field: "mode" }, "heat"));
+  await pi.change([...devicesOf(pi.host, { actuators }), ...modes], sender);
   for (const room of rooms) pi.measure(19, { room, sensor: room });
 }
 
