@@ -1,4 +1,4 @@
-/** What a removed Pi says in its log, and in its answer to every request. */
+/** The message that a removed Pi logs, and returns for every request. */
 export const REMOVED =
   "This Pi has been removed from the office. To add it again, create a join code on another " +
   'Pi, and run "sudo watercooler join CODE" on this Pi.';

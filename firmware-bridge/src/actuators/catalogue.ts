@@ -141,7 +141,7 @@ export function completeActuator(
 /** Describes a platform for the configuration and the documentation. */
 export interface ActuatorPlatform {
   readonly settings: v.ObjectEntries;
-  /** What takes over when all Pis fail. People are warned about a heater that would stay on. */
+  /** The fail-safe for when all Pis fail. People are warned about a heater that would stay on. */
   readonly failSafe: FailSafe;
   /** Product names that people might enter as the platform. The error then suggests this one. */
   readonly products?: readonly string[];

@@ -1,4 +1,4 @@
-// What an actuator does when no Pi is left to switch it. Every platform declares this as data, so
+// Describes an actuator's behaviour when all Pis fail. Every platform declares this as data, so
 // that the Pis and the dashboard's forms come to the same conclusion about a device's settings.
 
 import type { Values } from "../settings/values.ts";

@@ -6,11 +6,11 @@ import { isMapping, isSameJson, mappingOf, SECRET_NAME, type Values } from "#bas
 export type FieldPath = readonly string[];
 
 export interface Versions<T = unknown> {
-  /** What the form showed when the user began to edit. */
+  /** The values that the form showed when the user began to edit. */
   readonly base: T;
-  /** What the user made of it. */
+  /** The values after the user's edits. */
   readonly mine: T;
-  /** What is stored now. */
+  /** The values that are stored now. */
   readonly theirs: T;
 }
 

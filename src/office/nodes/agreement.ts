@@ -60,7 +60,7 @@ export function settingsHashOf({ mesh, replica, hash }: FeatureContext): Setting
 
 type Verdict = "same" | "different" | "unknown";
 
-/** What this Pi knew of another Pi when the two last made progress. */
+/** Another Pi's newest entry and hash, from when the two Pis last made progress. */
 interface Progress {
   readonly newest: Dot;
   readonly hash: Uint8Array;

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 /** Values by their dotted paths. A thing that is a single value has it under the path "". */
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** What a person asked for. A field that is undefined is to be removed. */
+/** A change that a person asked for. A field that is undefined is to be removed. */
 export interface Wish {
   readonly type: "create" | "edit" | "delete";
   /** The thing that it concerns, such as "device/heater-x7k2". */
@@ -28,7 +28,7 @@ export interface Conflict {
   readonly lost: { readonly value?: unknown };
 }
 
-/** What a Pi shows through its API. */
+/** The settings and conflicts that a Pi shows through its API. */
 export interface Shown {
   readonly things: ReadonlyMap<string, Fields>;
   readonly conflicts: readonly Conflict[];

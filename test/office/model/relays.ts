@@ -12,7 +12,7 @@ const COMFORT_DEG_C = 21;
 export interface Probe {
   /** A probe in a fridge is plugged in without a word, and found by its Pi. */
   readonly place: "room" | "fridge";
-  /** What it measures now. This is undefined while it is broken, or its Pi is off. */
+  /** The current temperature. It is undefined while the probe is broken, or its Pi is off. */
   readonly degC: number | undefined;
   /** Everything that it has measured recently enough for a Pi to act on. */
   readonly recentDegC: readonly number[];
@@ -23,7 +23,7 @@ export interface Situation {
   readonly shown: Shown;
   /** By their serial numbers. */
   readonly probes: ReadonlyMap<unknown, Probe>;
-  /** What the Pis have shown within the time that it takes them to notice a dead Pi. */
+  /** The settings that the Pis have shown within the time that it takes to notice a dead Pi. */
   readonly recentlyShown: readonly Shown[];
 }
 

@@ -23,7 +23,7 @@ interface WiredProbe {
 }
 
 export class Site {
-  /** What has happened so far, for a person to read. */
+  /** A readable log of the history so far. */
   readonly story: string[] = [];
   /** By their addresses. */
   readonly plugs = new Map<string, FakePlug>();
