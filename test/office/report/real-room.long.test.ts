@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { gunzipSync } from "node:zlib";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { ALL_HOURS, reportOf } from "./ask-report.ts";
 
@@ -68,8 +68,10 @@ test("the report of a real room agrees with the people who were counted there", 
   assertNear(room.used_h, TRUE_HOURS.used, 0.15);
   assertNear(room.bad_air_h, TRUE_HOURS.badAir, 0.05);
   assertNear(dataHours, TRUE_HOURS.data, 0.05);
-  // Nothing was measured from 27 December to 9 January.
-  const first = (Date.UTC(2017, 11, 27) + SHIFT_MS - Date.parse(from)) / DAY_MS;
-  for (const { data, use } of days.slice(first, first + 14))
-    assert.deepEqual([data, use], [0, null]);
+
+  // Nothing was measured from 27 December to 9 January. The list begins on the room's first day.
+  const gapMs = Date.UTC(2017, 11, 27) + SHIFT_MS;
+  const first = days.findIndex(({ date }) => Date.parse(date) === gapMs);
+  const gap = days.slice(first, first + 14).map(({ data, use }) => [data, use]);
+  assert.deepEqual(gap, Array(14).fill([0, null]));
 });
