@@ -126,6 +126,11 @@ export class UnavailableStore implements Store, Copyable {
 
   private tryToOpen(): SqliteStore | undefined {
     if (this.status === "closed") return undefined;
+
+    // The folder is missing while its disk is being remounted. Creating it would put a new database
+    // underneath the mount point, where it disappears as soon as the disk is back.
+    if (!existsSync(dirname(this.path))) return undefined;
+
     const disk = probeDisk(this.path);
     // `probeDisk` returns "broken" if the disk is neither full nor read-only, so it is worth a try.
     if (disk !== "broken") {

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { inRepository, WITH_TSX } from "../../support/repository.ts";
 
 /** Why a test that mounts file systems can't run here; false if it can. */
@@ -18,8 +18,11 @@ export function mountsMissing(...tools: string[]): string | false {
 export function inOwnMounts(script: string, ...words: readonly string[]): string {
   const file = inRepository(script);
   const isolate = ["--mount", "--propagation", "private", "--kill-child"];
-  return execFileSync("unshare", [...isolate, process.execPath, WITH_TSX, file, ...words], {
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "inherit"],
-  });
+  const command = [...isolate, process.execPath, WITH_TSX, file, ...words];
+  const { status, stdout, stderr } = spawnSync("unshare", command, { encoding: "utf8" });
+  if (status === 0) return stdout;
+
+  // The summary of a failed test only has the first lines, so they must be the script's own error.
+  const errorAt = Math.max(0, stderr.search(/^\w*Error\b/m));
+  throw new Error(`${script} failed: ${stderr.slice(errorAt)}`);
 }

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdirSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { silentLog } from "#base/log";
 import { UnavailableStore } from "#mesh/store/unavailable-store";
 import { markIn, stoppedNode, tempFolder } from "../../daemon/backup/backup-files.ts";
 import { WITH_TSX } from "../../support/repository.ts";
@@ -29,6 +30,20 @@ test("an unavailable store opens the file once its disk is writable", async (t) 
   assert.deepEqual(store.commit({}, "durable"), { ok: false, error: "broken" });
   assert.equal(markIn(data), "after");
   assert.deepEqual(lines, ["info the database is writable again"]);
+});
+
+test("an unavailable store waits for a folder whose disk is being remounted", (t) => {
+  const data = join(tempFolder(t), "data");
+  const held = { origins: [], remembered: [], meta: {} };
+  const store = new UnavailableStore(join(data, "state.db"), silentLog, held, "read-only");
+
+  assert.deepEqual(store.commit({}, "durable"), { ok: false, error: "read-only" });
+  assert.equal(existsSync(data), false);
+
+  stoppedNode(data, "before");
+  assert.ok(store.commit({}, "durable").ok);
+  store.close();
+  assert.equal(markIn(data), "before");
 });
 
 test("missing permissions are an error, and the node does not wait for them", (t) => {
