@@ -33,7 +33,7 @@ import { ntfy } from "./integrations/ntfy.ts";
 import { slack, slackChannel } from "./integrations/slack.ts";
 import { teams } from "./integrations/teams.ts";
 import { webhook } from "./integrations/webhook.ts";
-import { RULE_DAYS, USE_THERMOSTAT } from "./shared/advice-rule.ts";
+import { RULE_DAYS, USE_THERMOSTAT } from "./shared/rule.ts";
 import { THERMOSTAT_MODES } from "./shared/thermostat-modes.ts";
 import { timeZone, week, writtenHours } from "./week-schema.ts";
 
@@ -265,7 +265,7 @@ const notNegative = v.pipe(number, v.minValue(0, NOT_NEGATIVE));
 
 const LIMITS = ["above", "below", "above_target", "below_target"] as const;
 
-export const adviceRule = v.pipe(
+export const ruleSettings = v.pipe(
   mapping({
     kind: optional(oneOf(ROOM_KINDS), "The measurement that the rule checks."),
     room: optional(room, "The room that the rule applies to. Defaults to all rooms."),
@@ -431,7 +431,7 @@ const chat = mapping({
 /** All settings of the office. `settings-pages.ts` says where the page shows each. */
 export const officeSchema = mapping({
   rules: withDefault(
-    v.array(adviceRule),
+    v.array(ruleSettings),
     [],
     "Rules respond to a condition, such as a high CO₂ level. They can switch a device on, or " +
       "show advice such as a reminder to open a window.",
@@ -509,7 +509,7 @@ const roomInFile = mapping({
 /** The file of `watercooler settings export`. The catalogue of platforms checks each device. */
 export const officeFileSchema = mapping({
   ...officeSchema.entries,
-  rules: items(adviceRule),
+  rules: items(ruleSettings),
   notifications: items(announcement),
   rooms: v.optional(v.record(name, roomInFile, ID_ALLOWED)),
   devices: v.optional(v.record(v.string(), v.unknown(), ID_ALLOWED)),

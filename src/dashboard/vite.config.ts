@@ -73,7 +73,8 @@ export default defineConfig({
             // One request fetches all catalogues of a language.
             {
               debugName: "catalogues",
-              name: (path) => /src\/locales\/(?!en\/)([^/]+)\/(?!advice)/.exec(path)?.[1] ?? null,
+              name: (path) =>
+                /src\/locales\/(?!en\/)([^/]+)\/(?!rule-messages)/.exec(path)?.[1] ?? null,
             },
           ],
         },

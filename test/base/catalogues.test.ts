@@ -20,7 +20,7 @@ test("a name from a Pi has no text if it is unknown", () => {
   const t = textsIn("en", "settings");
 
   assert.equal(optionalText(t, "titles", "mqtt.url"), "MQTT broker");
-  for (const name of ["new", "", "constructor", "__proto__", "advice.length", "a:b"]) {
+  for (const name of ["new", "", "constructor", "__proto__", "answers.length", "a:b"]) {
     assert.equal(optionalText(t, "helps", name), undefined, name);
   }
 });

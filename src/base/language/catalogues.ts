@@ -5,7 +5,7 @@ export interface Catalogues {
   answers: typeof import("../../locales/en/answers.json");
 
   // The Pi and the page use these.
-  advice: typeof import("../../locales/en/advice.json");
+  "rule-messages": typeof import("../../locales/en/rule-messages.json");
   "audit-events": typeof import("../../locales/en/audit-events.json");
   diagnoses: typeof import("../../locales/en/diagnoses.json");
   findings: typeof import("../../locales/en/findings.json");

@@ -1,10 +1,10 @@
 /** The catalogues that come with the page. English stands in for every missing text. */
 export function catalogueFiles(): Record<string, object> {
-  // Advice arrives in the office's language, so the page has to recognise it in each one.
+  // A rule's message arrives in the office's language, so the page must recognise it in each one.
   return import.meta.glob(
     [
       "../../locales/en/*.json",
-      "../../locales/*/advice.json",
+      "../../locales/*/rule-messages.json",
       "!../../locales/*/{alert-messages,answers,diagnoses}.json",
     ],
     { eager: true, import: "default" },

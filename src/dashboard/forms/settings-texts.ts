@@ -5,8 +5,8 @@ import { textsIn } from "#base/language/translate";
 import { KINDS, type Kind } from "#base/readings/kind";
 import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
-import { RULE_DAYS } from "#config/shared/advice-rule";
-import { adviceIn } from "#office/settings/shared/ready-rules";
+import { RULE_DAYS } from "#config/shared/rule";
+import { messageIn } from "#office/settings/shared/ready-rules";
 import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
 import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
@@ -77,6 +77,6 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
         return word(value);
     }
   };
-  const example = (text: string) => adviceIn(settings.language, text);
+  const example = (text: string) => messageIn(settings.language, text);
   return { t, names, field, mistake, word, example, value: valueText };
 }

@@ -3,7 +3,7 @@ import { isOfType } from "#base/problems/fault";
 import { ROOM_KINDS } from "#base/readings/kind";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
-import { adviceIn } from "#office/settings/shared/ready-rules";
+import { messageIn } from "#office/settings/shared/ready-rules";
 import { memo } from "../browser/memo.ts";
 import { addDeviceHref, roomHref } from "../browser/route.ts";
 import { currentAge, useTimedText } from "../browser/use-now.ts";
@@ -71,7 +71,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   const undo = useRecentUndo(target);
   const isPaused = thermostat !== undefined && targetC === undefined;
   const hasTarget = !isPaused && room.followed_targets.includes("temperature");
-  const advice = room.advice.map((text) => adviceIn(settings.language, text)).join(" ");
+  const advice = room.advice.map((text) => messageIn(settings.language, text)).join(" ");
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const isEmpty = Object.keys(room.readings).length + actuators.length + problems.length === 0;
   const stuffyAir = look === "stuffy" ? room.readings.co2 : undefined;

@@ -1,5 +1,5 @@
 import type { RoomDocument } from "#office/rooms/schemas";
-import { adviceIn } from "#office/settings/shared/ready-rules";
+import { messageIn } from "#office/settings/shared/ready-rules";
 import { Icon, isIcon } from "../parts/icon.tsx";
 import type { Tone } from "../parts/layout.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
@@ -35,7 +35,7 @@ interface Props {
 export function RoomValues({ room, chosen, choose }: Props) {
   const { settings, t } = useLocale();
   const problems = useProblems().inRoom(room.room);
-  const advice = room.advice.map((text) => adviceIn(settings.language, text));
+  const advice = room.advice.map((text) => messageIn(settings.language, text));
   return (
     <section class="room-values" aria-label={roomName(room.room)}>
       {chartedReadings(room, problems).map((one) => (

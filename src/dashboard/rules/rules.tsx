@@ -4,7 +4,7 @@ import "./rules.css";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "#base/readings/kind";
 import { mappingOf, withValue } from "#base/settings/values";
-import { adviceIn, READY_RULES } from "#office/settings/shared/ready-rules";
+import { messageIn, READY_RULES } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import { useForm } from "../forms/form-context.ts";
 import { controlFor } from "../forms/form-schema.ts";
@@ -116,7 +116,7 @@ function Editor({ schema, path, value, change }: ListProps) {
           name="say"
           lead={t("rules.say")}
           schema={{ ...schema.properties?.say, examples: [t("rules.adviceHint")] }}
-          value={adviceIn(language, rule.say ?? "")}
+          value={messageIn(language, rule.say ?? "")}
         />
       )}
       {cause !== "window" && !rule.needs && <SwitchLine draft={draft} />}

@@ -2,8 +2,8 @@ import { optionalText } from "#base/language/optional-text";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import type { Values } from "#base/settings/values";
-import { RULE_DAYS } from "#config/shared/advice-rule";
-import { adviceIn } from "#office/settings/shared/ready-rules";
+import { RULE_DAYS } from "#config/shared/rule";
+import { messageIn } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
@@ -34,7 +34,7 @@ export function ruleSentence(
     actuators.get(`${wanted}`)?.name ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
   const actions = [
     wanted && t("rules.switchOnDevice", { device }),
-    say && t("rules.sayAdvice", { advice: adviceIn(locale.settings.language, say) }),
+    say && t("rules.sayAdvice", { advice: messageIn(locale.settings.language, say) }),
   ];
   const action = actions.filter(Boolean).join(` ${t("rules.and")} `) || t("rules.doNothing");
 

@@ -6,7 +6,7 @@ const FILES = import.meta.glob<object>(
   [
     "../../locales/*/*.json",
     "!../../locales/en/*",
-    "!../../locales/*/{advice,alert-messages,answers}.json",
+    "!../../locales/*/{rule-messages,alert-messages,answers}.json",
   ],
   {
     import: "default",

@@ -3,7 +3,7 @@
 // and previews rules against the history. `docs/internals/control.md` describes the design.
 
 import type { Switched } from "#base/readings/actuator";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { CLAIMS } from "../devices/actuators/tables.ts";
 import { type ActuatorPolicy, type Condition, type ControlFacts, doubtAbout } from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
@@ -35,7 +35,7 @@ const FROST_DEGC = 7;
 const LIMITED_PAUSES = { usual: 3, frost: 1 };
 
 /** Returns the condition of a rule, without its room, its effects and its quiet hours. */
-export function conditionOf(rule: AdviceRule): Condition {
+export function conditionOf(rule: Rule): Condition {
   const { room: _room, say: _say, switch: _switch, quiet: _quiet, ...condition } = rule;
   return condition;
 }

@@ -12,7 +12,7 @@
 
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
 import { Refused } from "#feature/operation";
@@ -72,7 +72,7 @@ export const controlFeature: Feature<Control> = {
     const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
     const isTooWarm = (room: RoomView) => needsCooling(thermostats, room);
     const advice = context.run(new Advice(context, timeIn, isTooWarm));
-    context.run({ faults: () => ruleFaults(use(roomsFeature).adviceRules(), context) });
+    context.run({ faults: () => ruleFaults(use(roomsFeature).rules(), context) });
     context.run(new ServedActuators(context));
     return { actuators: new Actuators(context), advice };
   },
@@ -82,7 +82,7 @@ export const controlFeature: Feature<Control> = {
  * Returns a fault for the first rule that can't switch anything, because its device or kind doesn't
  * exist, or because a thermostat controls that device.
  */
-function ruleFaults(rules: readonly AdviceRule[], { replica }: FeatureContext): readonly Fault[] {
+function ruleFaults(rules: readonly Rule[], { replica }: FeatureContext): readonly Fault[] {
   const actuators = [...officeDevices(replica).values()].filter((one) => one.role === "actuator");
   const faults = rules.flatMap(({ switch: wanted, room }) => {
     const isMeant = (one: (typeof actuators)[number]) =>

@@ -5,7 +5,7 @@
 import * as v from "valibot";
 import { KIND_NAMES, type Kind } from "#base/readings/kind";
 import { isName } from "#base/readings/reading";
-import { RULE_DAYS } from "#config/shared/advice-rule";
+import { RULE_DAYS } from "#config/shared/rule";
 import { finite, list } from "#feature/fields";
 import type { RoomReadingView } from "../rooms/views.ts";
 import { thermostatFactsSchema, thermostatPolicySchema } from "../thermostats/aim.ts";
@@ -17,7 +17,7 @@ const kind = v.picklist(KIND_NAMES);
 const value = v.union([finite, v.boolean()]);
 const dayPart = v.strictObject({ fromMinute: finite, toMinute: finite });
 
-/** The part of an `AdviceRule` that says when it applies. */
+/** The part of an `Rule` that says when it applies. */
 const conditionSchema = v.strictObject({
   kind: v.exactOptional(kind),
   above: v.exactOptional(finite),

@@ -4,7 +4,7 @@
 import * as v from "valibot";
 import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
 import { type DayPart, localTime, type Week, workingPeriod } from "#base/time/week";
-import { type AdviceRule, RULE_DAYS } from "#config/shared/advice-rule";
+import { RULE_DAYS, type Rule } from "#config/shared/rule";
 import { finite } from "#feature/fields";
 import type { OccupancyView, ReadingView, TargetView } from "../rooms/views.ts";
 
@@ -28,7 +28,7 @@ export type Standing = v.InferOutput<typeof standingSchema>;
  * elapsed time added. Returns undefined if the value is within the limits, unknown or stale.
  */
 export function judge(
-  rule: AdviceRule,
+  rule: Rule,
   room: RoomFacts,
   before: Standing | undefined,
 ): Standing | undefined {
@@ -45,12 +45,12 @@ export function judge(
 /**
  * Whether the value is back inside the limits by at least the hysteresis. False if it's unknown.
  */
-export function isBack(rule: AdviceRule, room: RoomFacts): boolean {
+export function isBack(rule: Rule, room: RoomFacts): boolean {
   const reading = freshReading(rule, room);
   return reading !== undefined && !isBeyond(boundsOf(rule, room), reading, rule.hysteresis);
 }
 
-function freshReading({ kind }: AdviceRule, { readings }: RoomFacts) {
+function freshReading({ kind }: Rule, { readings }: RoomFacts) {
   const reading = readings.find((one) => one.kind === kind);
   return reading?.stale === true ? undefined : reading;
 }
@@ -72,7 +72,7 @@ interface Bounds {
 }
 
 /** Returns a rule's upper and lower limits in a room, which can depend on the room's target. */
-export function boundsOf(rule: AdviceRule, { targets }: RoomFacts): Bounds {
+export function boundsOf(rule: Rule, { targets }: RoomFacts): Bounds {
   const { above = Infinity, below = -Infinity, aboveTarget, belowTarget } = rule;
   const wanted = Number(targets.find(({ kind }) => kind === rule.kind)?.value ?? Number.NaN);
   if (Number.isNaN(wanted) || (aboveTarget === undefined && belowTarget === undefined)) {
@@ -100,12 +100,12 @@ export function ruleTime(week: Week, wallMs: Millis): RuleTime | undefined {
   return { weekday, minute, isWorking: workingPeriod(week, wallMs).isWorking };
 }
 
-export function needsTime({ hours, days, quiet }: AdviceRule): boolean {
+export function needsTime({ hours, days, quiet }: Rule): boolean {
   return (hours ?? days ?? quiet) !== undefined;
 }
 
 /** Whether a rule's days, hours and quiet hours allow it to apply at this time. */
-export function isInTime({ hours, days, quiet }: AdviceRule, time: RuleTime): boolean {
+export function isInTime({ hours, days, quiet }: Rule, time: RuleTime): boolean {
   const { weekday, minute, isWorking } = time;
   if (quiet !== undefined && isWithin(quiet, minute)) return false;
   if (hours === "working" ? !isWorking : hours && !isWithin(hours, minute)) return false;
@@ -120,7 +120,7 @@ function isWithin({ fromMinute, toMinute }: DayPart, minute: number): boolean {
 }
 
 /** Whether the room's occupancy allows a rule to apply. Undefined if the occupancy is unknown. */
-export function isWanted(rule: AdviceRule, { occupancy }: RoomFacts): boolean | undefined {
+export function isWanted(rule: Rule, { occupancy }: RoomFacts): boolean | undefined {
   if (rule.while === undefined) return true;
   if (occupancy?.state === undefined) return undefined;
   return (rule.while === "occupied") === (occupancy.state === "taken");

@@ -306,7 +306,7 @@ export class ServedActuators implements Service {
     const { kind, safe, maxRunTimeMs, minRunTimeMs, minOffTimeMs } = own.device.config;
     const { id, pi } = device;
     const room = this.roomOf(device);
-    const all = rulesFor({ name: id, kind, room }, use(roomsFeature).adviceRules());
+    const all = rulesFor({ name: id, kind, room }, use(roomsFeature).rules());
     const rules = all.slice(0, RULES_MAX).map(conditionOf);
     if (all.length > RULES_MAX) {
       counters.reached(fault("too-many-rules", { device: device.name, most: RULES_MAX }));

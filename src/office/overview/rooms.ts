@@ -13,7 +13,7 @@ function factsIn(
 ): (room: RoomView) => LaterRoomFacts {
   const adviceIn = use(controlFeature).advice.textsFor(rooms);
   const calendars = use(calendarsFeature);
-  const rules = use(roomsFeature).adviceRules();
+  const rules = use(roomsFeature).rules();
   return (room) => ({
     advice: adviceIn(room.room),
     calendar: calendars.stateOf(room),

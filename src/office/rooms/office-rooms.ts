@@ -2,7 +2,7 @@ import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
 import type { Metric, MetricScope, Service } from "#base/service";
 import { nameOfRoomKey } from "#base/text/room-name";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { FeatureContext } from "#feature/feature";
 import { devicesFeature } from "../devices/feature.ts";
 import { hasReadings } from "../devices/stored-readings.ts";
@@ -87,7 +87,7 @@ export class Rooms implements Service {
   }
 
   /** The office's rules for advice and switching, each with the key of its room. */
-  adviceRules(): readonly AdviceRule[] {
+  rules(): readonly Rule[] {
     return this.ruleRooms.resolve(this.context.use(settingsFeature).now.rules);
   }
 

@@ -5,17 +5,17 @@ import { secretHint, type Values, withValue } from "#base/settings/values";
 import { nearest } from "#base/text/nearest";
 import { type ConfigMistake, findProblems } from "#config/check";
 import {
-  adviceRule,
   announcement,
   entriesOf,
   type OfficeSettings,
   officeSchema,
+  ruleSettings,
   SCHEMA_BY_KEY,
 } from "#config/office-schema";
 import { fileSchema } from "#config/schema";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { hostFor } from "./secrets.ts";
-import { adviceIn } from "./shared/ready-rules.ts";
+import { messageIn } from "./shared/ready-rules.ts";
 
 // Decides which stored settings apply. The Pi that takes a change and all Pis that read it run this
 // same code, so a Pi applies nothing that its own API would refuse.
@@ -82,7 +82,7 @@ function mistakeInside(key: string, found: ConfigMistake): InputMistake {
 
 /** The schema of a key's value. Undefined for unknown keys, and for whole sections. */
 function schemaOf(key: string): v.GenericSchema | undefined {
-  if (RULE_KEY.test(key)) return adviceRule;
+  if (RULE_KEY.test(key)) return ruleSettings;
   if (NOTIFICATION_KEY.test(key)) return v.unknown();
   const schema = SCHEMA_BY_KEY.get(key);
   return schema === undefined || isSection(key) ? undefined : schema;
@@ -212,9 +212,9 @@ function missingDestination(
 }
 
 /** Advice is in the office's language, and keeps its quiet hours unless it has hours of its own. */
-function inOffice<R extends AdviceRule>(rule: R, { office }: OfficeSettings): R {
+function inOffice<R extends Rule>(rule: R, { office }: OfficeSettings): R {
   const { quiet_hours: quiet, language } = office;
-  const said = rule.say === undefined ? rule : { ...rule, say: adviceIn(language, rule.say) };
+  const said = rule.say === undefined ? rule : { ...rule, say: messageIn(language, rule.say) };
   return quiet === undefined || (rule.switch ?? rule.hours) ? said : { ...said, quiet };
 }
 

@@ -6,7 +6,7 @@ import { mistakeLine } from "#base/settings/mistake";
 import { mappingOf } from "#base/settings/values";
 import { isZone, zonesDiffer } from "#base/time/week";
 import type { OfficeSettings } from "#config/office-schema";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
 import { checkSetting, firstProblems, problemsText, resolve } from "./resolve.ts";
@@ -73,11 +73,11 @@ export class SharedSettings implements Service {
   }
 
   /** Checks a rule of `rules`, for example to try it before it is used. */
-  checkRule(rule: unknown): Result<AdviceRule, WriteRefusal> {
+  checkRule(rule: unknown): Result<Rule, WriteRefusal> {
     const { parsed, problems } = checkSetting("rules.rule", rule);
     if (mappingOf(parsed).window) return err({ status: 422, detail: NO_PAST_WINDOWS });
     const [first] = problems;
-    if (first === undefined) return ok(parsed as AdviceRule);
+    if (first === undefined) return ok(parsed as Rule);
 
     const line = mistakeLine({ ...first, place: first.place.slice(2) });
     return err({ status: 422, detail: `rule: ${line}` });

@@ -4,7 +4,7 @@
 import { KINDS, type Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import { workingPeriod } from "#base/time/week";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { roomsFeature } from "../rooms/feature.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
@@ -39,7 +39,7 @@ interface Aims {
  * The limits of the strictest advice among `rules`, or else the usual ones. A setpoint only widens
  * the usual range, so choosing one never makes a room too warm or too cold.
  */
-export function limitsOf(rules: readonly AdviceRule[], { temperatures, co2 }: Aims): ComfortLimits {
+export function limitsOf(rules: readonly Rule[], { temperatures, co2 }: Aims): ComfortLimits {
   // Advice with `needs` follows the limits, so it can't set them.
   const advice = rules.filter((rule) => rule.say && !rule.needs && rule.while !== "empty");
   const advised = (kind: Kind, side: "above" | "below", targets: readonly number[]) => {
@@ -69,7 +69,7 @@ export function limitsOf(rules: readonly AdviceRule[], { temperatures, co2 }: Ai
 export function limitsIn(thermostats: Thermostats, room: string): ComfortLimits {
   const { use } = thermostats.context;
   const rules = use(roomsFeature)
-    .adviceRules()
+    .rules()
     .filter((rule) => (rule.room ?? room) === room);
   const co2 = use(roomsFeature).targets.get(room, "co2");
   return limitsOf(rules, {

@@ -1,6 +1,6 @@
 import { groupBy } from "#base/group-by";
 import type { Kind } from "#base/readings/kind";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
@@ -27,7 +27,7 @@ const actuatorsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
  */
 export function followedTargets(
   replica: Replica,
-  rules: readonly AdviceRule[],
+  rules: readonly Rule[],
   { room, readings }: RoomView,
 ): readonly Kind[] {
   const actuators = actuatorsByRoom(replica).get(room) ?? [];

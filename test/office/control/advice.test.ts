@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { AdviceHistory, sayingRules } from "#office/control/advice/history";
 import type { RoomView, TargetView } from "#office/rooms/views";
 import { reading } from "../../support/example-views.ts";
@@ -10,7 +10,7 @@ const timeAt =
   (minute: number, weekday = 0) =>
   () => ({ weekday, minute, isWorking: false });
 const NOON = timeAt(12 * 60);
-const RULE: AdviceRule = {
+const RULE: Rule = {
   kind: "temperature",
   above: 24,
   forMs: 0,
@@ -18,7 +18,7 @@ const RULE: AdviceRule = {
   say: "You might want to turn the AC on.",
 };
 
-function historyOf(rules: readonly AdviceRule[]): AdviceHistory {
+function historyOf(rules: readonly Rule[]): AdviceHistory {
   return new AdviceHistory(sayingRules(rules));
 }
 
@@ -37,7 +37,7 @@ function rooms(
 }
 
 /** The advice for the kitchen after each value, a minute apart. */
-function counts(rule: Partial<AdviceRule>, values: readonly number[]): readonly number[] {
+function counts(rule: Partial<Rule>, values: readonly number[]): readonly number[] {
   const book = historyOf([{ ...RULE, ...rule }]);
   return values.map((value, at) => {
     book.update(rooms(value), at * MINUTE_MS);

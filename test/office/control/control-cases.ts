@@ -1,7 +1,7 @@
 import { pick, type Random, randomInt } from "#base/random";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { RULE_DAYS } from "#config/shared/advice-rule";
+import { RULE_DAYS } from "#config/shared/rule";
 import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import type {
   ActuatorPolicy,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { conditionOf, type Decision, decide } from "#office/control/decide";
 import { type ActuatorPolicy, type ControlFacts, measuredFacts } from "#office/control/inputs";
 import { ruleTime } from "#office/control/rules";
@@ -39,7 +39,7 @@ function outcomeOf({ state, reason: { type, ...figures } }: Decision): string {
   return [state, type, ...named].join(" ");
 }
 
-const withRules = (...rules: readonly Partial<AdviceRule>[]) => ({
+const withRules = (...rules: readonly Partial<Rule>[]) => ({
   ...POLICY,
   rules: rulesFor(
     MAT,
@@ -175,7 +175,7 @@ test("a rule can need no value at all, and several rules add up", () => {
 
 test("rules are for a kind of actuator or one actuator, and for a room", () => {
   const rule = { kind: "temperature", below: 19, forMs: 0, hysteresis: 0 } as const;
-  const counts = (own: Partial<AdviceRule>) => rulesFor(MAT, [{ ...rule, ...own }]).length === 1;
+  const counts = (own: Partial<Rule>) => rulesFor(MAT, [{ ...rule, ...own }]).length === 1;
   assert.equal(counts({ switch: "switch" }), true);
   assert.equal(counts({ switch: "mat", room: "lab" }), true);
   assert.equal(counts({ switch: "switch", room: "kitchen" }), false);
@@ -185,7 +185,7 @@ test("rules are for a kind of actuator or one actuator, and for a room", () => {
 });
 
 test("a rule on motion or on a contact counts yes as 1 and no as 0", () => {
-  const outcomeAt = (rule: Partial<AdviceRule>, value: boolean) => {
+  const outcomeAt = (rule: Partial<Rule>, value: boolean) => {
     const readings = warmth(0, { kind: rule.kind ?? "motion" }).readings;
     const found = { readings: readings.map((one) => ({ ...one, value })) };
     return outcomeOf(decide(withRules(rule), facts(found)));

@@ -3,7 +3,7 @@ import test from "node:test";
 import { textsIn } from "#base/language/translate";
 import { fault } from "#base/problems/fault";
 import { localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
-import { RULE_DAYS } from "#config/shared/advice-rule";
+import { RULE_DAYS } from "#config/shared/rule";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { SwitchEventDocument } from "#office/control/schemas";
 import { thermostatTable } from "#office/rooms/targets/tables";
@@ -80,5 +80,5 @@ test("a new office says to open a window after five minutes of stuffy air", asyn
   await office.run(290_000);
   assert.deepEqual(await advice(), []);
   await office.run(20_000);
-  assert.deepEqual(await advice(), [textsIn("en", "advice")("stuffy")]);
+  assert.deepEqual(await advice(), [textsIn("en", "rule-messages")("stuffy")]);
 });

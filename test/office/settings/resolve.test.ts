@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { parse } from "yaml";
 import { officeJsonSchema } from "#config/json-schema";
 import { SCHEMA_BY_KEY } from "#config/office-schema";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { checkSetting, resolve } from "#office/settings/resolve";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { SettingsPi } from "./settings-pi.ts";
@@ -160,7 +160,7 @@ test("the office's quiet hours apply to rules without hours of their own", () =>
   const { rules } = applied(`office: { quiet_hours: 22:00-07:00 }
 rules: [{ ${rule} }, { ${rule}, hours: 01:00-02:00 }]`);
   assert.deepEqual(
-    rules.map(({ quiet }: AdviceRule) => quiet?.fromMinute),
+    rules.map(({ quiet }: Rule) => quiet?.fromMinute),
     [22 * 60, undefined],
   );
 });

@@ -46,9 +46,9 @@ test("a new office has advice for stuffy air, which can be changed and removed l
     meet([lab, hall], round);
     return rules();
   };
-  const inPortuguese = textsIn("pt", "advice")("stuffy");
+  const inPortuguese = textsIn("pt", "rule-messages")("stuffy");
 
-  assert.deepEqual(rules(), [[1_000, textsIn("en", "advice")("stuffy")]]);
+  assert.deepEqual(rules(), [[1_000, textsIn("en", "rule-messages")("stuffy")]]);
   assert.deepEqual(after({ office: { language: "pt" } }, 1), [[1_000, inPortuguese]]);
   assert.deepEqual(after({ rules: { stuffy: { above: 900 } } }, 2), [[900, inPortuguese]]);
   assert.deepEqual(after({ rules: { stuffy: null } }, 3), []);

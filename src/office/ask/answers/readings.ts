@@ -1,7 +1,7 @@
 import { KINDS, type Kind, ROOM_KINDS } from "#base/readings/kind";
 import type { NodeView } from "../../nodes/nodes.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
-import { adviceIn } from "../../settings/shared/ready-rules.ts";
+import { messageIn } from "../../settings/shared/ready-rules.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, isUnrated, ratingOf } from "./comfort.ts";
@@ -77,7 +77,7 @@ function answerInRoom(view: AskView, phrasing: Phrasing, room: string, asked: Of
 /** Adds the advice of the room's card. */
 function withAdvice(view: AskView, { language }: Phrasing, room: string, line: AnswerLine) {
   const { advice = [] } = view.rooms.find((one) => one.room === room) ?? {};
-  const texts = advice.map((text) => adviceIn(language.name, text));
+  const texts = advice.map((text) => messageIn(language.name, text));
   return { ...line, text: [line.text, ...texts].join(" ") };
 }
 

@@ -3,7 +3,7 @@
 // rooms, with `sensor-limits.ts`, which cheaply tracks the rooms that no one is viewing.
 
 import type { Millis } from "#base/time/time";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { FeatureContext } from "#feature/feature";
 import { officeDevices } from "../../devices/devices.ts";
 import { hasReadings, sampleRows } from "../../devices/stored-readings.ts";
@@ -22,7 +22,7 @@ import { type LimitContext, SensorLimits } from "./sensor-limits.ts";
 
 /** The state that is rebuilt from scratch whenever the rules change. */
 interface Evaluation {
-  readonly rules: readonly AdviceRule[];
+  readonly rules: readonly Rule[];
   readonly sayings: ReturnType<typeof sayingRules>;
   readonly limits: SensorLimits;
   readonly history: AdviceHistory;
@@ -82,7 +82,7 @@ export class Advice {
   /** Returns the evaluation, after updating it for the current rules, devices and targets. */
   private current(): Evaluation {
     const { replica, use } = this.context;
-    const rules = use(roomsFeature).adviceRules();
+    const rules = use(roomsFeature).rules();
     if (this.evaluation?.rules !== rules) this.evaluation = this.begin(rules);
 
     const { evaluation } = this;
@@ -105,7 +105,7 @@ export class Advice {
     return evaluation;
   }
 
-  private begin(rules: readonly AdviceRule[]): Evaluation {
+  private begin(rules: readonly Rule[]): Evaluation {
     const sayings = sayingRules(rules);
     const limits = new SensorLimits(sayings);
     const history = new AdviceHistory(sayings, this.needsCooling, limits);

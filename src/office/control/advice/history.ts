@@ -3,7 +3,7 @@
 
 import type { Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { ReadingView, RoomView } from "../../rooms/views.ts";
 import {
   isBack,
@@ -39,7 +39,7 @@ export interface Advised {
 }
 
 /** A rule that has an advice text. The other rules only switch actuators. */
-type Saying = AdviceRule & Required<Pick<AdviceRule, "kind" | "say">>;
+type Saying = Rule & Required<Pick<Rule, "kind" | "say">>;
 
 /** Returns the local time in a room, or undefined if no Pi knows the time. */
 export type TimeIn = (room: string) => RuleTime | undefined;
@@ -139,11 +139,11 @@ export class AdviceHistory {
 }
 
 /** Returns the rules that have an advice text. Window rules are converted to contact rules. */
-export function sayingRules(rules: readonly AdviceRule[]): readonly Saying[] {
+export function sayingRules(rules: readonly Rule[]): readonly Saying[] {
   return rules.map((rule) => (rule.window ? { ...rule, ...OPEN } : rule)).filter(isSaying);
 }
 
-function isSaying(rule: AdviceRule): rule is Saying {
+function isSaying(rule: Rule): rule is Saying {
   return rule.say !== undefined && rule.kind !== undefined;
 }
 

@@ -8,7 +8,7 @@ import { groupBy } from "#base/group-by";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import type { Millis } from "#base/time/time";
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import type { Device } from "../../devices/devices.ts";
 import { roomOfReading } from "../../devices/sample-index.ts";
@@ -52,11 +52,11 @@ export interface LimitContext {
 
 export class SensorLimits {
   /** For each rule, the crossings by room. */
-  private readonly crossings: ReadonlyMap<AdviceRule, Map<string, Crossing>>;
-  private readonly rulesByKind: ReadonlyMap<string | undefined, readonly AdviceRule[]>;
+  private readonly crossings: ReadonlyMap<Rule, Map<string, Crossing>>;
+  private readonly rulesByKind: ReadonlyMap<string | undefined, readonly Rule[]>;
   private readonly groups = new Map<string, SensorGroup>();
 
-  constructor(rules: readonly AdviceRule[]) {
+  constructor(rules: readonly Rule[]) {
     this.crossings = new Map(rules.map((rule) => [rule, new Map()]));
     this.rulesByKind = groupBy(rules, ({ kind }) => kind);
   }
@@ -85,7 +85,7 @@ export class SensorLimits {
   }
 
   /** Returns a rule's standing in a room, or undefined if the value is stale or within limits. */
-  standingIn(room: string, rule: AdviceRule, nowMs: Millis): Standing | undefined {
+  standingIn(room: string, rule: Rule, nowMs: Millis): Standing | undefined {
     const crossing = this.crossings.get(rule)?.get(room);
     if (crossing === undefined || nowMs > crossing.untilMs) return undefined;
 
@@ -153,7 +153,7 @@ export class SensorLimits {
 
 /** Combines the sensors' values in the same way as the room does. Window rules ignore doors. */
 function valueFor(
-  { window }: AdviceRule,
+  { window }: Rule,
   { room, kind, sensors }: SensorGroup,
   { roomRules }: LimitContext,
   nowMs: Millis,

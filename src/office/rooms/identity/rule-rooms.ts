@@ -1,7 +1,7 @@
 // A rule can be written before its room exists, and then has the room's name instead of its key.
 // The two differ if a Pi or a script later adds the room in a building, as in `pantry-boston`.
 
-import type { AdviceRule } from "#config/shared/advice-rule";
+import type { Rule } from "#config/shared/rule";
 import { findRoom } from "../find-room.ts";
 import type { KnownRoom } from "../views.ts";
 
@@ -12,14 +12,14 @@ interface KnownRooms {
 
 /** Finds the rooms of rules. */
 export class RuleRooms {
-  private written: readonly AdviceRule[] = [];
+  private written: readonly Rule[] = [];
   private known: readonly KnownRoom[] = [];
-  private resolved: readonly AdviceRule[] = [];
+  private resolved: readonly Rule[] = [];
 
   constructor(private readonly rooms: KnownRooms) {}
 
   /** The rules with the keys of their rooms. It is the same array until a rule or key changes. */
-  resolve(written: readonly AdviceRule[]): readonly AdviceRule[] {
+  resolve(written: readonly Rule[]): readonly Rule[] {
     if (written.every(({ room }) => room === undefined)) return written;
 
     const known = this.rooms.known();

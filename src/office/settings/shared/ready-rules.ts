@@ -4,7 +4,7 @@ import { LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 
 const ADVICE = ["stuffy", "warm", "ac", "dry", "humid", "window"] as const;
-const english = textsIn("en", "advice");
+const english = textsIn("en", "rule-messages");
 
 /** The limits are usual advice for offices. The times are guesses. */
 export const READY_RULES = {
@@ -29,11 +29,11 @@ export const READY_RULES = {
 export const FIRST_RULE_KEY = "rules.stuffy";
 
 /** Translates the advice of a ready rule. Other texts stay as people wrote them. */
-export function adviceIn(language: LanguageCode | undefined, text: string): string {
+export function messageIn(language: LanguageCode | undefined, text: string): string {
   if (language === undefined) return text;
 
   const ready = ADVICE.find((name) =>
-    LANGUAGE_CODES.some((code) => textsIn(code, "advice")(name) === text),
+    LANGUAGE_CODES.some((code) => textsIn(code, "rule-messages")(name) === text),
   );
-  return ready === undefined ? text : textsIn(language, "advice")(ready);
+  return ready === undefined ? text : textsIn(language, "rule-messages")(ready);
 }

@@ -13,7 +13,7 @@ export const RULE_DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as co
  * `aboveTarget` and `belowTarget` are differences to the room's target. They have no effect without
  * a target.
  */
-export interface AdviceRule {
+export interface Rule {
   /** Undefined for a rule without limits, which depends on the hour and on people alone. */
   readonly kind?: Kind;
   /** The rule applies to all rooms if this is undefined. */
