@@ -34,6 +34,7 @@ const SENSOR_CLASSES: Readonly<Record<Kind, readonly string[]>> = {
   voltage: [],
   motion: [],
   contact: [],
+  leak: [],
   count: [],
   relay: [],
   booked: [],

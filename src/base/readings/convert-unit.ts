@@ -53,6 +53,7 @@ const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | 
   energy: { kwh: same, wh: times(0.001) },
   motion: undefined,
   contact: undefined,
+  leak: undefined,
   count: undefined,
   relay: undefined,
   booked: undefined,

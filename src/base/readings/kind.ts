@@ -141,6 +141,8 @@ const ROWS = {
   },
   motion: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
   contact: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "all", deadband: 1 },
+  // Water where there should be none. 1 is wet.
+  leak: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
   voltage: {
     unit: "V",
     min: -1_000,

@@ -42,6 +42,7 @@ const DEVICE_CLASSES: Readonly<Record<Kind, string | undefined>> = {
   light: "illuminance",
   motion: "motion",
   contact: "opening",
+  leak: "moisture",
   voltage: "voltage",
   count: undefined,
   power: "power",

@@ -6,7 +6,7 @@ import type { Problem } from "#base/problems/problem";
 import { isBooleanKind, ROOM_KINDS, targetRange } from "#base/readings/kind";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { DeviceDetailsDocument } from "#office/devices/schemas";
-import { withCounting } from "#office/devices/shared/counting";
+import { canBeRuledOut, withCounting } from "#office/devices/shared/counting";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { chosenSensorTable } from "#office/upgrade/tables";
@@ -55,7 +55,7 @@ test("a sensor that doesn't count leaves no trace in its room, for every kind", 
   await pi.call("PUT /v1/devices/box", { platform: "push", name: "Box" });
   await setCounting("box", false);
 
-  for (const kind of ROOM_KINDS) {
+  for (const kind of ROOM_KINDS.filter(canBeRuledOut)) {
     pi.measure(isBooleanKind(kind) ? 0 : targetRange(kind).max, { kind, sensor: "box" });
     await office.run(SECOND_MS);
 
@@ -63,6 +63,10 @@ test("a sensor that doesn't count leaves no trace in its room, for every kind", 
     assert.deepEqual([reading?.kind, reading?.counts_for_room], [kind, false]);
     assert.deepEqual(await room(), empty, kind);
   }
+
+  pi.measure(1, { kind: "leak", sensor: "box" });
+  await office.run(SECOND_MS);
+  assert.equal((await room()).readings.leak?.value, true, "a leak always counts");
 });
 
 test("a sensor's CO₂ can count while its temperature is only charted", async (context) => {

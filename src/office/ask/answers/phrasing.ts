@@ -127,7 +127,7 @@ export class Phrasing {
   /** "21.5 degrees", "3 people", "no motion" */
   value(kind: Kind, value: number | boolean): string {
     const count = Number(value);
-    if (kind === "motion" || kind === "contact") {
+    if (kind === "motion" || kind === "contact" || kind === "leak") {
       return this.t(`values.${kind}-${count === 1 ? "yes" : "no"}`);
     }
 

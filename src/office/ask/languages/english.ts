@@ -15,6 +15,7 @@ const VOCABULARY: Vocabulary = {
     light: "light, lights, brightness, lux, lx, how bright, how dark, light level",
     motion: "motion, movement, activity",
     contact: "window, windows, door, doors, contact",
+    leak: "leak, leaks, water leak, leaking, flood, flooded",
     voltage: "voltage, volt, volts, battery, batteries",
     count: `
       count, headcount, how many people, people count, number of people, how many of us,

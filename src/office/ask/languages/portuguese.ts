@@ -38,6 +38,7 @@ const VOCABULARY: Vocabulary = {
     light: "luz, luzes, claridade, luminosidade, lux",
     motion: "movimento, a mexer, atividade",
     contact: "janela, janelas, porta, portas, contacto",
+    leak: "fuga de água, fugas de água, fuga, fugas, inundação",
     voltage: "tensão, voltagem, bateria, baterias, pilha, pilhas",
     count: "contagem, quantas pessoas, número de pessoas",
   },

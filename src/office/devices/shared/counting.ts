@@ -13,13 +13,18 @@ type ChannelCounting = boolean | "unconfirmed";
  */
 export type Counting = boolean | Readonly<Record<string, ChannelCounting>>;
 
+/** Whether `counts_for_room` applies to a kind. Water under a fridge is still in the room. */
+export function canBeRuledOut(kind: Kind): boolean {
+  return isRoomKind(kind) && kind !== "leak";
+}
+
 /** Whether a sensor's readings of one kind count for their room. The key is `ID` or `ID.PART`. */
 export function countsForRoom(
   setting: Counting | undefined,
   sensorKey: string,
   kind: Kind,
 ): boolean {
-  if (setting === undefined || !isRoomKind(kind)) return true;
+  if (setting === undefined || !canBeRuledOut(kind)) return true;
   return countingOf(setting, channelOf(sensorKey, kind)) === true;
 }
 
