@@ -24,6 +24,7 @@ import {
   withDefault,
 } from "#base/settings/schema-values";
 import { dayPartOf, minuteOf } from "#base/time/week";
+import { OWN_COMFORT_LIMITS, officeComfortRange } from "./comfort-schema.ts";
 import { email } from "./integrations/email.ts";
 import { mqtt } from "./integrations/home-assistant.ts";
 import { influx } from "./integrations/influx.ts";
@@ -447,6 +448,12 @@ export const officeSchema = mapping({
     {},
     "The settings for all rooms that have heating or cooling. Temperatures are in °C.",
   ),
+  comfort_range: withDefault(
+    officeComfortRange,
+    {},
+    "The readings that count as comfortable on the dashboard, in answers and in the report. " +
+      "Each room can override these limits.",
+  ),
   presence: withDefault(presence, {}, "How Watercooler decides who is in the office."),
   occupancy: withDefault(occupancy, {}, "How Watercooler decides whether a room is occupied."),
   updates: withDefault(updates, {}, "How new versions of Watercooler are installed."),
@@ -495,6 +502,7 @@ const roomInFile = mapping({
   floor: anyText,
   building: anyText,
   bookable: v.optional(v.boolean("true or false")),
+  comfort_range: v.optional(mapping(OWN_COMFORT_LIMITS)),
   calendar: v.optional(v.string("the address of an iCalendar feed")),
   thermostat: v.optional(
     mapping({

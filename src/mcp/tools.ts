@@ -299,6 +299,7 @@ function roomRow(document: RoomDocument) {
     state_reason: state_reason ?? undefined,
     values: Object.fromEntries(values),
     targets: wanted.length > 0 ? Object.fromEntries(wanted) : undefined,
+    out_of_range: document.out_of_range.length > 0 ? document.out_of_range : undefined,
     advice: advice.length > 0 ? advice : undefined,
   };
 }

@@ -56,6 +56,7 @@ test("a room lists its readings by kind; unknown values are null", () => {
     count: undefined,
     advice: [],
     calendar: undefined,
+    outOfRange: [],
     followedTargets: [],
   };
   const document = roomDocument(room);

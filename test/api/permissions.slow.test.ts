@@ -147,6 +147,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   // History, alerts and questions
   "GET /v1/history": "read",
   "GET /v1/history/activity": "read",
+  "GET /v1/history/out-of-range": "read",
   "GET /v1/history/space": "read",
   "GET /v1/history/segments": "read",
   "GET /v1/exclusions": "read",

@@ -127,22 +127,6 @@ test("the dates of a problem follow its reader, and stay ISO for the API", () =>
   assert.match(problemSentence(impossible, "en", reader), /on 2027-99-99\./);
 });
 
-test("a room's temperature is compared with its comfort range, which has one unit", () => {
-  const cold = { type: "room-cold", figures: { temperature_c: 17.7, low_c: 19, high_c: 25 } };
-  const formats = new Formats("pt");
-  const degrees = (degC: number) => `${formats.fixed(degC, 1)} °C`;
-
-  assert.match(problemSentence(cold, "en"), /^It's 17\.7 °C, below the comfort range \(19–25 °C\)/);
-  assert.match(problemSentence(cold, "pt", { formats, degrees }), /17,7 °C, .* \(19–25 °C\)/);
-});
-
-test("a CO₂ level is written with the reader's thousands separator", () => {
-  const stuffy = { type: "room-stuffy", figures: { ppm: 1291 } };
-  const reader = { formats: new Formats("en"), degrees: String };
-
-  assert.match(problemSentence(stuffy, "en", reader), /is 1,291 ppm\./);
-});
-
 test("a stale reading is named in the reader's language, with its age", () => {
   const figures = { device: "Lab", kind: "humidity", silent_s: 600 };
   const stale = { type: "reading-stale", figures };

@@ -55,6 +55,7 @@ const LAB = {
     },
   },
   cleared: {},
+  out_of_range: [],
   window_open: false,
   occupancy: { motion: true, count: null, occupied: null, likelihood: null },
   advice: ["You might want to turn the AC on."],

@@ -19,6 +19,7 @@ const room = {
   targets: {},
   followed_targets: [],
   cleared: {},
+  out_of_range: [],
   window_open: false,
   occupancy: { motion: null, count: null, occupied: null, likelihood: null },
   advice: [NAME],

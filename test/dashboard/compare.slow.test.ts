@@ -34,7 +34,7 @@ test("the history colours only what is outside a room's own range", { skip }, as
       .filter({ has: page.locator(`g.${side}`) })
       .locator("th")
       .allTextContents();
-  await waitForText(rows.first(), /^Cellar.*100\s%$/);
+  await waitForText(rows.first(), /^Cellar.*42\.5\sh$/);
   await page.getByRole("button", { name: "Room", exact: true }).click();
   await waitForText(rows.first(), /^Attic.*26\.0.*Above the room's comfort range/);
   assert.deepEqual([await coloured("above"), await coloured("below")], [["Attic"], ["Cellar"]]);

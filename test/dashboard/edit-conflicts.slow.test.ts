@@ -148,3 +148,30 @@ test("renaming a Pi doesn't move it back to its former room", { skip }, async ()
     name: "desk-pi",
   });
 });
+
+test("comfort limits are entered in °F, and merged one by one", { skip }, async () => {
+  await colleague.send(api, "POST", "/v1/rooms", { name: "Archive" });
+  await patch("/v1/settings", { office: { temperature_unit: "F" } });
+  await page.goto(`${api}/#/settings/hours`);
+  await page.reload();
+  await field("Too warm above").fill("86");
+  await patch("/v1/settings", { comfort_range: { temperature_high: 26 } });
+  const sent = await saveAndChoose(/Too warm above.*78\.8.*86/, "Your value");
+  assert.deepEqual(sent, { comfort_range: { temperature_high: 30 } });
+  await inspect(page, "comfort-office");
+
+  await page.goto(`${api}/#/room/archive`);
+  await editRoom(page);
+  await page.locator("summary", { hasText: "Comfort range" }).click();
+  await page.getByPlaceholder("86").waitFor();
+  await field("Too cold below").fill("90");
+  await press("Save");
+  await page.getByText("must be below its upper limit").waitFor();
+
+  await field("Too cold below").fill("50");
+  await inspect(page, "comfort-room");
+  await patch("/v1/rooms/archive", { comfort_range: { temperature_low: 15, co2_high: 900 } });
+  await saveAndChoose(/Too cold below.*59.*50/, "Your value");
+  const { comfort_range } = await read("/v1/rooms/archive");
+  assert.deepEqual(comfort_range, { temperature_low: 10, co2_high: 900 });
+});

@@ -85,7 +85,8 @@ test("the first page shows ten failures without a tap, and only while they last"
   const air = (value: number) =>
     first.send("POST", "/v1/readings", { sensor: "box", kind: "co2", value }).status;
   assert.equal(air(1_600), "202");
-  await shows("air", "Room 0 is stuffy");
+  await headline("Room 0 is stuffy").waitFor();
+  assert.equal(await headline("All rooms are fine").count(), 0);
   assert.equal(air(500), "202");
   await ends("Room 0 is stuffy");
 

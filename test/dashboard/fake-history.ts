@@ -33,3 +33,8 @@ export const steadyActivity: Reports["activity"] = async (room, [fromMs, toMs]) 
     use: { on: [start], measured: [start] },
   };
 };
+
+/** Only the room "cellar" was ever out of range. */
+export const coldCellar: Reports["outOfRange"] = async () => [
+  { room: "cellar", name: "Cellar", bad_air_h: null, too_warm_h: 0.5, too_cold_h: 42 },
+];

@@ -7,7 +7,7 @@ import { reportFeature } from "#office/report/feature";
 import { type ServeOptions, serve } from "../support/api-harness.ts";
 import { MemoryOffice, type MemoryPi } from "../support/memory-office.ts";
 import { TARGET_RULE } from "../support/office-changes.ts";
-import { steadyActivity, wavyChart } from "./fake-history.ts";
+import { coldCellar, steadyActivity, wavyChart } from "./fake-history.ts";
 import { OTHER_PI, staticDir } from "./six-rooms.ts";
 
 /** A Tuesday morning. A room's climate is only a problem during working hours or while in use. */
@@ -41,6 +41,7 @@ export async function startOffice(
 export function serveDashboard(context: TestContext, pi: MemoryPi, options: ServeOptions = {}) {
   context.mock.method(pi.use(historyFeature), "chart", wavyChart);
   context.mock.method(pi.use(reportFeature), "activity", steadyActivity);
+  context.mock.method(pi.use(reportFeature), "outOfRange", coldCellar);
   return serve(context, { pi, staticDir, ...options });
 }
 

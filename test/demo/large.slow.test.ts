@@ -40,21 +40,21 @@ test("the large demo has 60 lived-in rooms, and only staged problems", async (co
   );
   assert.ok(heating.points.length >= 8, `${heating.points.length} days`);
 
-  const problems = async () =>
-    (await get<AlertDocument[]>("alerts")).map(({ subject, type }) => `${subject.id} ${type}`);
-  const staged = [
-    ...["boardroom", "design-studio", "library", "lisbon"].map(
-      (room) => `${room}-window battery-low`,
+  const problems = async () => [
+    ...(await get<AlertDocument[]>("alerts")).map(({ subject, type }) => `${subject.id} ${type}`),
+    ...(await get<RoomDocument[]>("rooms")).flatMap(({ room, out_of_range }) =>
+      out_of_range.map((discomfort) => `${room} ${discomfort}`),
     ),
-    "security-desk room-cold",
-    "support-centre room-stuffy",
   ];
+  const staged = ["boardroom", "design-studio", "library", "lisbon"]
+    .map((room) => `${room}-window battery-low`)
+    .concat("security-desk cold", "support-centre stuffy");
   await until("the staged problems", async () => {
     const all = await problems();
     return staged.every((one) => all.includes(one));
   });
   // These two depend on the time of day.
-  const possible = [...staged, "server-room room-warm", "meeting-room room-stuffy"];
+  const possible = [...staged, "server-room warm", "meeting-room stuffy"];
   assert.deepEqual(
     (await problems()).filter((one) => !possible.includes(one)),
     [],

@@ -3,6 +3,6 @@ import test from "node:test";
 import { DAY_MS } from "#base/time/time";
 import { demoProblems } from "./demo-problems.ts";
 
-test("a week of the demo shows only the stuffy meeting room, which is staged", async (context) => {
-  assert.deepEqual(await demoProblems(context, 0, 7 * DAY_MS), ["meeting-room room-stuffy"]);
+test("a week of the demo shows no problem", async (context) => {
+  assert.deepEqual(await demoProblems(context, 0, 7 * DAY_MS), []);
 });

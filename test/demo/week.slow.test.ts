@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test, { afterEach } from "node:test";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
+import { DEFAULT_COMFORT } from "#config/shared/comfort-range";
 import { hourOf, isWorkday, meetingAt, PEOPLE, placesAt } from "#demo/habits";
 import { DemoRoom, OfficeDay } from "#demo/office-day";
 import { PastActuator } from "#demo/past-actuators";
@@ -44,7 +45,7 @@ test("whenever the demo starts, people are in, the lab needs heating and all roo
       }
 
       for (const { kind, value } of readings) {
-        const problem = discomfortOf(limitsOf([], { temperatures: [] }), kind, value);
+        const problem = discomfortOf(limitsOf(DEFAULT_COMFORT), kind, value);
         assert.equal(problem, undefined, `${name}, ${start}: ${kind} ${value}`);
       }
     }

@@ -35,7 +35,7 @@ const WITHHELD = [
   "answer-too-long",
   ...["pi-isolated", "file-damaged", "other-office", "pi-in-other-subnet"],
   ...["request-lost", "request-waiting"],
-  ...["room-silent", "reading-stale", "room-stuffy", "room-warm", "room-cold"],
+  ...["room-silent", "reading-stale"],
 ];
 
 function problem(found: Fault, cause?: string): Problem {

@@ -14,6 +14,7 @@ const kitchen = (...readings: FullRoomView["readings"]): FullRoomView => ({
   targets: [],
   advice: [],
   calendar: undefined,
+  outOfRange: [],
   followedTargets: ["temperature"],
   motion: undefined,
   count: undefined,

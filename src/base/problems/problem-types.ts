@@ -71,11 +71,11 @@ const UNREACHED_DEVICE = { ...BROKEN_DEVICE, ...UNREACHED } as const;
 const USELESS_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
 const WEAK_DEVICE = { ...WEAKNESS, subject: "device", keepsValues: true } as const;
 const MISTAKEN_DEVICE = { ...CHORE, subject: "device", keepsValues: true } as const;
-/** Destinations get the office's advice instead, which an administrator can choose. */
-const DISCOMFORT = {
+const MISSING_READINGS = {
   ...OUTAGE,
   subject: "room",
-  severity: "notice",
+  severity: "warning",
+  mayBeTransient: true,
   announceAfterMs: "never",
 } as const;
 
@@ -315,18 +315,13 @@ export const PROBLEM_TYPES = {
     example: { colder: "Probe", colder_c: 4, warmer: "Climate", warmer_c: 22 },
   },
   // Its cause is announced: a Pi, a device or the broker.
-  "room-silent": { ...DISCOMFORT, severity: "warning", mayBeTransient: true },
+  "room-silent": MISSING_READINGS,
   "reading-stale": {
-    ...DISCOMFORT,
-    mayBeTransient: true,
-    severity: "warning",
+    ...MISSING_READINGS,
     audience: "users",
     key: "device",
     example: { device: "Climate", kind: "temperature", silent_s: 600 },
   },
-  "room-stuffy": { ...DISCOMFORT, example: { ppm: 1_100 } },
-  "room-warm": { ...DISCOMFORT, example: { temperature_c: 27, low_c: 19, high_c: 25 } },
-  "room-cold": { ...DISCOMFORT, example: { temperature_c: 16, low_c: 19, high_c: 25 } },
 } as const satisfies Record<string, ProblemRules>;
 
 export type ProblemType = keyof typeof PROBLEM_TYPES;

@@ -41,11 +41,6 @@ export function problemSentence(
     if (name === "kind" && Object.hasOwn(KINDS, figure)) return kindName(figure as Kind, language);
     if (name === "detail" || name === "reason") return diagnosisIn(language, String(figure));
     if (typeof figure === "string") return figure;
-    if (reader && name === "ppm") return reader.formats.fixed(figure, 0);
-
-    // A range is written like "19–25 °C", with a single unit and without needless decimals.
-    if (name === "low_c") return degrees(figure).replace(/(?:[.,]0)?\s*°.*$/, "");
-    if (name === "high_c") return degrees(figure).replace(/[.,]0(?=\s*°)/, "");
     if (name.endsWith("_c")) return degrees(figure);
     return name.endsWith("_s") ? ageText(figure * SECOND_MS) : String(figure);
   };

@@ -36,6 +36,7 @@ export type MistakeType =
   | "no-channel"
   | "already-used" // device
   | "long-codes" // length, max
+  | "crossed-limits"
   | "same-pins"
   | "same-codes";
 

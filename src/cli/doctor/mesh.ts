@@ -36,9 +36,8 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
   const findings = problems.flatMap((problem): readonly Finding[] => {
     const { type, subject } = problem;
     const isOwn = subject.id === self.id;
-    // This command checks the machine itself, and a stuffy room is no fault.
+    // This command checks the machine itself.
     if (isOwn && isOfType(problem, "machine-failing")) return [];
-    if (subject.kind === "room" && problem.severity === "notice") return [];
 
     const isGrave = (isOwn && rulesOf(type).stopsPi) || isOfType(problem, "office-name-taken");
     const message = problemLine({ ...problem, room: titleOf(problem.room) }, self.temperature_unit);

@@ -189,8 +189,10 @@ function Hours({ common, title, text, changeText }: InputProps) {
 /** Numbers that are added to another value. */
 const DIFFERENCES = ["above_target", "below_target", "hysteresis", "temperature_offset"];
 
+type AmountProps = Omit<FieldProps, "isRequired"> & Pick<InputProps, "common">;
+
 /** A number of a measured kind. Temperatures are stored in °C, and typed in the page's unit. */
-function Amount({ common, schema, name, path, around, value, change }: InputProps) {
+export function Amount({ common, schema, name, path, around, value, change }: AmountProps) {
   const { kind = kindOfSetting(path) } = around as { readonly kind?: ReadingKind };
   const { format } = useLocale();
   const [typed, setTyped] = useState("");

@@ -3,6 +3,7 @@
 import type { TFunction } from "i18next";
 import type uPlot from "uplot";
 import { KINDS } from "#base/readings/kind";
+import { DEFAULT_COMFORT } from "#config/shared/comfort-range";
 import type { ActivityDocument } from "#office/report/schemas";
 import type { LocaleFormat, ReadingKind } from "../texts/format.ts";
 import { partsIn } from "./activity.tsx";
@@ -41,8 +42,10 @@ export function backdropOf(
     const { fromS, toS, too_cold_degc: cold, too_warm_degc: warm, co2_ppm } = limits;
     if (kind === "temperature") return { fromS, toS, low: convert(cold), high: convert(warm) };
     if (kind === "co2") return { fromS, toS, high: co2_ppm };
-    const usual = kind === "humidity" ? KINDS.humidity.comfort : undefined;
-    return usual ? { fromS, toS, ...usual } : [];
+    if (kind !== "humidity") return [];
+
+    const low = limits.too_dry_percent ?? DEFAULT_COMFORT.humidity_low;
+    return { fromS, toS, low, high: limits.too_humid_percent ?? DEFAULT_COMFORT.humidity_high };
   });
 
   const targets = kind === "temperature" ? partsIn(activity?.targets ?? [], span) : [];

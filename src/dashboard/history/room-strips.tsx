@@ -8,6 +8,7 @@ import { type Option, Select } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { useHoursOutOfRange } from "./out-of-range.ts";
 import {
   type ComfortRange,
   type ComfortSide,
@@ -21,13 +22,18 @@ const FIGURES = ["lowest", "average", "highest"] as const;
 const ORDERS = ["name", ...FIGURES, "outside"] as const;
 type Order = (typeof ORDERS)[number];
 
+interface HoursOutside {
+  /** The hours out of range, as the report counts them. Undefined if they are unknown. */
+  readonly hours: number | undefined;
+}
+
 /** Each order puts the most remarkable rooms first. */
-const RANKS: Readonly<Record<Order, (strip: Strip) => number>> = {
+const RANKS: Readonly<Record<Order, (row: Strip & HoursOutside) => number>> = {
   name: () => 0,
   lowest: ({ figures }) => figures.lowest,
   average: ({ figures }) => -figures.average,
   highest: ({ figures }) => -figures.highest,
-  outside: ({ shares }) => -shares.above - shares.below,
+  outside: ({ hours = 0 }) => -hours,
 };
 
 const SIGNS = {
@@ -54,10 +60,13 @@ export function RoomStrips({ history }: Props) {
     [history, format],
   );
 
-  const hasRange = ranges.some(({ high }) => Number.isFinite(high));
+  const hoursIn = useHoursOutOfRange(history);
+  const hasRange = hoursIn !== undefined;
   const [order, setOrder] = useQueryChoice("sort", ORDERS, hasRange ? "outside" : "name");
   const rank = RANKS[order];
-  const sorted = [...strips].sort((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
+  const sorted = strips
+    .map((strip) => ({ ...strip, hours: hoursIn?.(strip.room) }))
+    .sort((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
   const text = (value: number) => format.mean(history.kind, format.toUserUnit(history.kind, value));
   const point = ({ currentTarget, clientX }: PointerEvent) => {
     const { left, width } = (currentTarget as Element).getBoundingClientRect();
@@ -86,7 +95,6 @@ export function RoomStrips({ history }: Props) {
   return (
     <>
       <Legend ranges={ranges} text={text} />
-      {hasRange && <p class="all-hours">{t("allHours")}</p>}
       <label class="strip-order">
         {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />
       </label>
@@ -107,7 +115,7 @@ export function RoomStrips({ history }: Props) {
           </tr>
         </thead>
         <tbody onPointerLeave={() => setPointed(undefined)}>
-          {sorted.map(({ room, name, range, picture, figures, figuresAt, shares }) => {
+          {sorted.map(({ room, name, range, picture, figures, figuresAt, hours }) => {
             const shown = pointed === undefined ? figures : figuresAt(pointed);
             return (
               <tr key={room}>
@@ -132,7 +140,7 @@ export function RoomStrips({ history }: Props) {
                 ))}
                 {hasRange && (
                   <td data-label={t("outside")}>
-                    <TimeOutside shares={shares} />
+                    <TimeOutside hours={hours} />
                   </td>
                 )}
               </tr>
@@ -179,11 +187,13 @@ function Signed({ side, text }: { side: ComfortSide; text: string }) {
   );
 }
 
-function TimeOutside({ shares: { above, below } }: Pick<Strip, "shares">) {
-  const { format } = useLocale();
-  if (above + below === 0) return <span class="muted">–</span>;
+function TimeOutside({ hours }: HoursOutside) {
+  const { formats } = useLocale().format;
+  if (hours === undefined) return <span class="muted">–</span>;
 
-  return <>{`${format.number(Math.max(1, 100 * (above + below)), 0)}\u00a0%`}</>;
+  return (
+    <span class={hours === 0 ? "muted" : undefined}>{`${formats.number(hours, 1)}\u00a0h`}</span>
+  );
 }
 
 interface LegendProps {

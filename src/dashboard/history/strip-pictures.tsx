@@ -67,7 +67,6 @@ export function stripsOf(history: OfficeHistoryDocument) {
         ))}
       </svg>
     );
-    const shareOf = (side: ComfortSide) => (bySide.get(side)?.length ?? 0) / points.length;
     return {
       room,
       name: roomText(room, name),
@@ -75,8 +74,6 @@ export function stripsOf(history: OfficeHistoryDocument) {
       picture,
       figures: figuresOfPoints(points),
       figuresAt,
-      /** The shares of the measured time, from 0 to 1. */
-      shares: { above: shareOf("above"), below: shareOf("below") },
     };
   });
   return { strips, ranges, steps, timeOf };

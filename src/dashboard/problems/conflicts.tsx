@@ -82,6 +82,9 @@ function useTitle(conflict: ConflictDocument): string {
   const [table = "", , part = ""] = conflict.key.split("/");
   const setting = settingOf(conflict);
   if (table === "setting") return names.fullTitle(setting);
+  if (conflict.field.startsWith("comfort_range")) {
+    return `${conflict.name}: ${names.title(conflict.field)}`;
+  }
 
   const path = [table === "thermostat" ? part : "", ...conflict.field.split(".")];
   const [field, ...inner] = path.filter(Boolean);

@@ -53,7 +53,7 @@ export function titleOf(problem: Problem, { settings }: Locale): string {
   return problemTitle({ ...problem, subject: { ...subject, name } }, settings.language);
 }
 
-/** Names all problems, causes first. Several of one type become "2 rooms are stuffy". */
+/** Names all problems, causes first. Several of one type become "2 Pis are offline". */
 export function titlesOf(problems: ProblemList, locale: Locale): readonly string[] {
   const causes = problems.filter(({ id, cause }) => id === cause);
   const effects = problems.filter(({ id, cause }) => id !== cause);

@@ -1,26 +1,27 @@
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
-import type { ProblemType } from "#base/problems/problem-types";
+import type { Discomfort } from "#config/shared/comfort-range";
+import type { RoomDocument } from "#office/rooms/schemas";
 
-/** The problems that a room shows in its values, by a colour or a word. The first one wins. */
-const LOOKS = [
-  ["room-silent", "silent"],
-  ["room-stuffy", "stuffy"],
-  ["room-warm", "warm"],
-  ["room-cold", "cold"],
-] as const satisfies readonly (readonly [ProblemType, string])[];
+type RoomLook = "silent" | Discomfort | "other";
 
-export type RoomLook = (typeof LOOKS)[number][1] | "other";
+/** The kind of reading that causes each discomfort. */
+const CAUSES = { stuffy: "co2", warm: "temperature", cold: "temperature" } as const;
 
-/** How to draw a room with these problems. Undefined if it has none. */
-export function lookOf(problems: readonly Problem[]): RoomLook | undefined {
-  if (problems.length === 0) return undefined;
-  return LOOKS.find(([type]) => problems.some((one) => isOfType(one, type)))?.[1] ?? "other";
+/** How to draw a room with these problems. Undefined if it is fine. */
+export function lookOf(room: RoomDocument, problems: readonly Problem[]): RoomLook | undefined {
+  if (problems.some((one) => isOfType(one, "room-silent"))) return "silent";
+  return room.out_of_range[0] ?? (problems.length > 0 ? "other" : undefined);
+}
+
+/** The way in which one of a room's readings is out of range. Undefined if it isn't. */
+export function findDiscomfort(room: RoomDocument, kind: string): Discomfort | undefined {
+  return room.out_of_range.find((discomfort) => CAUSES[discomfort] === kind);
 }
 
 /** The problems that a room has to name, because its values don't show them. */
 export function withoutLook(problems: readonly Problem[]): readonly Problem[] {
-  return problems.filter((one) => !isOfType(one, "reading-stale", ...LOOKS.map(([type]) => type)));
+  return problems.filter((one) => !isOfType(one, "reading-stale", "room-silent"));
 }
 
 /** A low battery can wait for days, so lists and headlines name it after all other problems. */

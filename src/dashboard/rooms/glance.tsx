@@ -1,9 +1,12 @@
 import type { TFunction } from "i18next";
+import { DISCOMFORTS } from "#config/shared/comfort-range";
+import type { RoomDocument } from "#office/rooms/schemas";
 import { withQuery } from "../browser/address.ts";
-import { PROBLEMS_HREF } from "../browser/route.ts";
+import { PROBLEMS_HREF, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import { canWait } from "../problems/room-look.ts";
+import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { isFree } from "./room-rows.ts";
 
@@ -11,6 +14,7 @@ import { isFree } from "./room-rows.ts";
 const TITLES_LENGTH_MAX = 64;
 const LENGTH_MIN = 40;
 
+const ATTENTION_HREF = withQuery("#/", { show: "attention" });
 export const PEOPLE_IN_HREF = withQuery("#/people", { show: "in" });
 
 /** One part of the line that answers "how is the office" first. */
@@ -31,7 +35,7 @@ interface Props {
 export function Glance({ office, problems, counts }: Props) {
   const locale = useLocale();
   const { t } = locale;
-  const parts = troubleParts(problems, locale);
+  const parts = troubleParts(office, problems, locale);
   if ([...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0)) {
     if (parts.length === 0) parts.push({ tone: "fine", text: t("allFine") });
     if (counts !== "none") parts.push(...countParts(office, t));
@@ -50,21 +54,45 @@ export function Glance({ office, problems, counts }: Props) {
   );
 }
 
-function troubleParts(problems: ProblemList, locale: Locale): GlancePart[] {
-  const titles = [
-    ...titlesOf(
-      problems.filter((one) => !canWait(one)),
-      locale,
-    ),
-    ...titlesOf(problems.filter(canWait), locale),
+function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale): GlancePart[] {
+  const { t } = locale;
+  const rooms = [...office.rooms.values()].filter((room) => room.out_of_range.length > 0);
+  const nameAll = (some: ProblemList) =>
+    titlesOf(some, locale).map((title) => troublePart(title, PROBLEMS_HREF));
+  const parts = [
+    ...nameAll(problems.filter((one) => !canWait(one))),
+    ...discomfortParts(rooms, t),
+    ...nameAll(problems.filter(canWait)),
   ];
-  const named = titles.filter(
+
+  const titles = parts.map(({ text }) => text);
+  const named = parts.filter(
     (_, at) => at === 0 || titles.slice(0, at + 1).join("").length <= TITLES_LENGTH_MAX,
   );
-  if (named.length < titles.length) {
-    named.push(locale.t("problemTotal", { number: problems.length }));
-  }
-  return named.map((text) => ({ tone: "trouble", text, href: PROBLEMS_HREF }));
+  const omitted = parts.slice(named.length);
+  if (omitted.length === 0) return named;
+
+  const total = omitted.some(({ href }) => href === PROBLEMS_HREF)
+    ? troublePart(t("problemTotal", { count: problems.length }), PROBLEMS_HREF)
+    : troublePart(t("outOfRange.total", { count: rooms.length }), ATTENTION_HREF);
+  return [...named, total];
+}
+
+/** Names a single room, as in "Lab is stuffy", and counts several, as in "2 rooms are stuffy". */
+function discomfortParts(rooms: readonly RoomDocument[], t: TFunction<"common">): GlancePart[] {
+  return DISCOMFORTS.flatMap((discomfort) => {
+    const affected = rooms.filter((room) => room.out_of_range.includes(discomfort));
+    const count = affected.length;
+    if (count > 1) return troublePart(t(`outOfRange.${discomfort}`, { count }), ATTENTION_HREF);
+
+    return affected.map(({ room }) =>
+      troublePart(t(`roomOutOfRange.${discomfort}`, { name: roomName(room) }), roomHref(room)),
+    );
+  });
+}
+
+function troublePart(text: string, href: string): GlancePart {
+  return { tone: "trouble", text, href };
 }
 
 /** How many rooms are free and how many people are in, as far as anybody knows. */

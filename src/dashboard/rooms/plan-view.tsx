@@ -225,8 +225,8 @@ const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
 };
 
 /** The kind of a room's worst problem, because a pin has space for only two words. */
-function troubleOf(problems: ProblemList) {
-  const look = lookOf(problems);
+function troubleOf(room: RoomDocument, problems: ProblemList) {
+  const look = lookOf(room, problems);
   if (look !== "other") return look;
 
   const urgent = problems.find((one) => !canWait(one));
@@ -241,7 +241,7 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
   const { format } = useLocale();
   const t = useTexts("common");
   const { temperature } = room.readings;
-  const trouble = troubleOf(useProblems().inRoom(room.room));
+  const trouble = troubleOf(room, useProblems().inRoom(room.room));
   const pointerPosition = (event: PointerEvent): PlanPlace | undefined => {
     const box = planBox();
     if (box === undefined) return undefined;

@@ -13,7 +13,7 @@ import { Sparkline } from "../history/sparkline.tsx";
 import { Icon, isIcon } from "../parts/icon.tsx";
 import { Status, type Tone } from "../parts/layout.tsx";
 import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
-import { lookOf, withoutLook } from "../problems/room-look.ts";
+import { findDiscomfort, lookOf, withoutLook } from "../problems/room-look.ts";
 import { SEVERITY_LOOKS } from "../problems/severity-looks.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -47,23 +47,14 @@ const STATE_TONES: Partial<Record<RoomDocument["state"], Tone>> = {
   "in-use": "taken",
 };
 
-/** The problems that mean that a value is outside its comfortable range. */
-const LIMITS = [
-  { type: "room-stuffy", look: "stuffy", kind: "co2", tone: "warning" },
-  { type: "room-warm", look: "warm", kind: "temperature", tone: "warm" },
-  { type: "room-cold", look: "cold", kind: "temperature", tone: "cold" },
-] as const;
-
-function passedLimits(problems: ProblemList) {
-  return LIMITS.filter(({ type }) => problems.some((one) => isOfType(one, type)));
-}
+const DISCOMFORT_TONES = { stuffy: "warning", warm: "warm", cold: "cold" } as const;
 
 /** One room. It renders again only after a change, because an office may have 300 rooms. */
 export const RoomCard = memo(function Card(props: RoomRow) {
   const { room, place, problems, people, actuators = [], calendar, thermostat } = props;
   const { t, settings } = useLocale();
   const [main, ...others] = shownReadings(room, problems);
-  const look = lookOf(problems);
+  const look = lookOf(room, problems);
   const isStale = look === "silent";
   const target = lastTarget(room);
   const targetC = appliedTarget(room, thermostat);
@@ -97,7 +88,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
       <div class="card-main">
         {main === undefined && !calendar && <span class="muted">{t("noReadings")}</span>}
         {main !== undefined && (
-          <LimitColour kind={main.kind} problems={problems}>
+          <LimitColour kind={main.kind} room={room}>
             <MainReading {...main} />
           </LimitColour>
         )}
@@ -116,7 +107,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
       {others.length > 0 && (
         <dl class="card-line">
           {others.map((one) => (
-            <OtherReading key={one.kind} {...one} problems={problems} />
+            <OtherReading key={one.kind} {...one} room={room} problems={problems} />
           ))}
         </dl>
       )}
@@ -165,15 +156,15 @@ function NextStep({ room, thermostat, actuators = [] }: RoomRow) {
 
 interface LimitColourProps {
   readonly kind: ReadingKind;
-  readonly problems: ProblemList;
+  readonly room: RoomDocument;
   readonly children: ComponentChildren;
 }
 
 /** Colours a value that is outside its comfortable range. `RoomTrouble` says so in words. */
-export function LimitColour({ kind, problems, children }: LimitColourProps) {
-  const limit = passedLimits(problems).find((one) => one.kind === kind);
-  if (limit === undefined) return <>{children}</>;
-  return <div class={`past-limit tone-${limit.tone}`}>{children}</div>;
+export function LimitColour({ kind, room, children }: LimitColourProps) {
+  const discomfort = findDiscomfort(room, kind);
+  if (discomfort === undefined) return <>{children}</>;
+  return <div class={`past-limit tone-${DISCOMFORT_TONES[discomfort]}`}>{children}</div>;
 }
 
 /** Says why a room needs attention. It names the first few reasons, and the alerts have all. */
@@ -181,20 +172,21 @@ export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems
   const locale = useLocale();
   const { t } = locale;
   const [worst] = problems;
-  if (worst === undefined) return null;
+  if (worst === undefined && room.out_of_range.length === 0) return null;
 
-  const isSilent = lookOf(problems) === "silent";
+  const icon = worst ? SEVERITY_LOOKS[worst.severity].icon : "notice";
+  const isSilent = lookOf(room, problems) === "silent";
   const stale = isSilent ? undefined : problems.find((one) => isOfType(one, "reading-stale"));
   const [first, ...more] = titlesOf(withoutLook(problems), locale);
   const reasons = [
-    ...passedLimits(problems).map(({ look }) => t(`roomLooks.${look}`)),
+    ...room.out_of_range.map((look) => t(`roomLooks.${look}`)),
     stale && t("roomList.staleReading", { device: stale.figures.device }),
     first,
     more.length > 0 && t("moreProblems", { number: more.length }),
   ].filter(Boolean);
   return (
     <span class="room-trouble">
-      <Icon name={SEVERITY_LOOKS[worst.severity].icon} /> {isSilent && <SilentFor room={room} />}
+      <Icon name={icon} /> {isSilent && <SilentFor room={room} />}
       {isSilent && reasons.length > 0 && " · "}
       {reasons.join(" · ")}
     </span>
@@ -285,9 +277,14 @@ export function MainReading({ kind, reading }: KindReading) {
   );
 }
 
-function OtherReading({ kind, reading, problems }: KindReading & Pick<RoomRow, "problems">) {
+function OtherReading({
+  kind,
+  reading,
+  room,
+  problems,
+}: KindReading & Pick<RoomRow, "room" | "problems">) {
   // If all readings of a room are old, the card says so only once.
-  const isRoomStale = lookOf(problems) === "silent";
+  const isRoomStale = lookOf(room, problems) === "silent";
   const { format } = useLocale();
   const t = useTexts("common");
   const title = reading.mounted_on
@@ -300,7 +297,7 @@ function OtherReading({ kind, reading, problems }: KindReading & Pick<RoomRow, "
         <span class={isIcon(kind) ? "visually-hidden" : undefined}>{title}</span>
       </dt>{" "}
       <dd>
-        <LimitColour kind={kind} problems={problems}>
+        <LimitColour kind={kind} room={room}>
           <span>
             <span class="value">{format.value(kind, reading.value)}</span>{" "}
             {format.unit(reading.unit)}

@@ -117,7 +117,7 @@ const ReadingCell = memo(function Reading(props: CellProps & { readonly kind: Li
     );
   }
   return (
-    <LimitColour kind={kind} problems={problems}>
+    <LimitColour kind={kind} room={room}>
       {value}
     </LimitColour>
   );

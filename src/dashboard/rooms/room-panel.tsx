@@ -3,15 +3,19 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { isRoomName, PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import type { ComfortSettings } from "#config/shared/comfort-range";
 import type { FeedCheckDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { deviceHref, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, type FailedRequest, send } from "../connection/requests.ts";
+import { settingsTexts } from "../forms/settings-texts.ts";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
+import { valueText } from "../forms/value-text.ts";
 import { focusOnOpen, SecondaryButton, SmallButton, submitting } from "../parts/controls.tsx";
 import { compareNames, roomName, roomText } from "../texts/format.ts";
-import { useTexts } from "../texts/locale.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { ComfortFields } from "./comfort-fields.tsx";
 import "./room-panel.css";
 
 const CONFLICT = 409;
@@ -30,11 +34,13 @@ interface Edited {
   readonly floor?: string;
   readonly building?: string;
   readonly bookable?: boolean;
+  readonly comfort_range?: Partial<ComfortSettings>;
 }
 
 export function RoomPanel({ office, room, close }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
+  const texts = settingsTexts(useLocale());
   const [edited, setEdited] = useState<Edited>({});
   // The room, with each field as it was before the user edited it.
   const [seen, setSeen] = useState<RoomDocument>();
@@ -58,20 +64,23 @@ export function RoomPanel({ office, room, close }: Props) {
   const edit = (fields: Edited) => {
     // Fields follow the Pi until they are edited, so only the edited ones keep their old values.
     const frozen = Object.entries(seen ?? {}).filter(([field]) => field in edited);
-    setSeen(room && { ...room, ...Object.fromEntries(frozen) });
+    setSeen(room && { comfort_range: {}, ...room, ...Object.fromEntries(frozen) });
     setEdited({ ...edited, ...fields });
   };
 
   const fail = (failed: FailedRequest) => {
     const isTaken = failed.status === CONFLICT && failed.errors?.[0]?.place.at(-1) === "name";
     setStatus("");
-    setError(isTaken ? t("nameTaken", { name: name.trim() }) : errorText(failed, tCommon));
+    if (isTaken) return setError(t("nameTaken", { name: name.trim() }));
+
+    const crossed = failed.errors?.find(({ type }) => type === "crossed-limits");
+    setError(crossed ? texts.mistake(crossed) : errorText(failed, tCommon));
   };
 
   const saveRoom = (before: RoomDocument | undefined) => {
     if (before === undefined) return send<RoomDocument>("POST", "/v1/rooms", valuesOf(edited));
 
-    const labels = {
+    const labels: Record<string, string> = {
       name: tCommon("name"),
       floor: tCommon("floorLabel"),
       building: t("building"),
@@ -81,7 +90,9 @@ export function RoomPanel({ office, room, close }: Props) {
       base: valuesOf(before),
       edited: valuesOf({ ...before, ...edited }),
       valuesOf,
-      labelOf: ([field]) => labels[field as keyof Edited],
+      labelOf: (path) => labels[path.join(".")] ?? texts.names.title(path.join(".")),
+      textOf: (path, value) =>
+        typeof value === "string" ? value : valueText(path.join("."), value, texts),
     });
   };
 
@@ -177,6 +188,10 @@ export function RoomPanel({ office, room, close }: Props) {
               </SmallButton>
             )}
           </div>
+          <ComfortFields
+            limits={edited.comfort_range ?? room?.comfort_range ?? {}}
+            change={(limits) => edit({ comfort_range: limits })}
+          />
           {error !== "" && (
             <p class="wide" role="alert">
               {error}
@@ -231,12 +246,13 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
 }
 
 /** The fields that the panel edits. An empty floor or building is left out. */
-function valuesOf({ name, floor, building, bookable }: Edited | RoomDocument) {
+function valuesOf({ name, floor, building, bookable, comfort_range = {} }: Edited | RoomDocument) {
   return {
     name: name?.trim(),
     floor: floor?.trim() || undefined,
     building: building?.trim() || undefined,
     bookable,
+    comfort_range,
   };
 }
 

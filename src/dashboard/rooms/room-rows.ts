@@ -46,13 +46,14 @@ export function roomRows(
   return rows.sort((left, right) => urgencyOf(right) - urgencyOf(left));
 }
 
-function urgencyOf({ problems }: RoomRow): number {
+function urgencyOf({ room, problems }: RoomRow): number {
+  if (room.out_of_range.length > 0) return 2;
   if (problems.length === 0) return 0;
   return problems.every(canWait) ? 1 : 2;
 }
 
-export function needsAttention({ problems }: RoomRow): boolean {
-  return problems.length > 0;
+export function needsAttention(row: RoomRow): boolean {
+  return urgencyOf(row) > 0;
 }
 
 export function isFree({ room }: Pick<RoomRow, "room">): boolean {

@@ -1,19 +1,13 @@
 import type { RoomDocument } from "#office/rooms/schemas";
 import { messageIn } from "#office/settings/shared/ready-rules";
 import { Icon, isIcon } from "../parts/icon.tsx";
-import type { Tone } from "../parts/layout.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
-import { lookOf } from "../problems/room-look.ts";
+import { findDiscomfort } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { shownReadings } from "./room-card.tsx";
 
-/** The ways in which a value can be outside the comfort range. */
-const DISCOMFORTS = [
-  { look: "warm", kind: "temperature", tone: "warm" },
-  { look: "cold", kind: "temperature", tone: "cold" },
-  { look: "stuffy", kind: "co2", tone: "warm" },
-] as const satisfies readonly { tone: Tone; [more: string]: string }[];
+const DISCOMFORT_TONES = { stuffy: "warm", warm: "warm", cold: "cold" } as const;
 
 type KindReading = ReturnType<typeof shownReadings>[number];
 
@@ -46,7 +40,7 @@ export function RoomValues({ room, chosen, choose }: Props) {
           aria-pressed={one.kind === chosen}
           onClick={() => choose(one.kind)}
         >
-          <TileContent {...one} problems={problems} />
+          <TileContent {...one} room={room} />
         </button>
       ))}
       {Object.keys(room.readings).length === 0 && <p class="note">{t("noReadings")}</p>}
@@ -55,16 +49,14 @@ export function RoomValues({ room, chosen, choose }: Props) {
   );
 }
 
-function TileContent({ kind, reading, problems }: KindReading & { problems: ProblemList }) {
+function TileContent({ kind, reading, room }: KindReading & Pick<Props, "room">) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("room-page");
   const { value, unit, stale, age_s, mounted_on } = reading;
   const icon = kind === "temperature" ? "thermometer" : (mounted_on ?? kind);
-  const discomfort = DISCOMFORTS.find(
-    (one) => !stale && one.kind === kind && problems.some((other) => lookOf([other]) === one.look),
-  );
-  const tone = stale ? "neutral" : discomfort?.tone;
+  const discomfort = stale ? undefined : findDiscomfort(room, kind);
+  const tone = stale ? "neutral" : discomfort && DISCOMFORT_TONES[discomfort];
   const shown = format.value(kind, value);
   return (
     <>
@@ -81,7 +73,7 @@ function TileContent({ kind, reading, problems }: KindReading & { problems: Prob
       )}
       {discomfort && (
         <span class={`why tone-${tone}`}>
-          <Icon name="problem" /> {t(`discomforts.${discomfort.look}`)}
+          <Icon name="problem" /> {t(`discomforts.${discomfort}`)}
         </span>
       )}
     </>

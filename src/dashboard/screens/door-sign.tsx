@@ -1,5 +1,3 @@
-import { useProblems } from "../problems/reader-problems.ts";
-import { lookOf } from "../problems/room-look.ts";
 import { useTexts } from "../texts/locale.ts";
 import "./door-sign.css";
 import type { BookingsDocument } from "#office/calendars/schemas";
@@ -139,12 +137,12 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
 }
 
 /** The current temperature and CO₂. Old values are left out. */
-function Air({ room: { room, readings } }: { readonly room: RoomDocument }) {
+function Air({ room: { readings, out_of_range } }: { readonly room: RoomDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
   const degrees = currentTemperature(readings.temperature);
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
-  const isStuffy = lookOf(useProblems().inRoom(room)) === "stuffy";
+  const isStuffy = out_of_range.includes("stuffy");
   if (degrees === undefined && co2 === undefined) return null;
   return (
     <section>

@@ -153,7 +153,7 @@ function WallTile({ room, office, longestName }: TileProps) {
   const problems = useProblems().inRoom(room.room);
   const [main] = shownReadings(room, problems);
   const [problem] = titlesOf(withoutLook(problems), useLocale());
-  const look = lookOf(problems);
+  const look = lookOf(room, problems);
   const isStale = look === "silent";
   const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
   const until = !isStale && room.state === "booked" && calendar && bookedUntil(calendar);

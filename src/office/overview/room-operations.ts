@@ -61,8 +61,12 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     answers: { 404: NO_ROOM, 409: NAME_TAKEN },
     versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
     run: async ({ params, body, caller }, { rooms }) => {
-      const { room, name, floor, building, bookable } = knownView(params.room, rooms);
-      const fields = mergePatch({ name, floor, building, bookable }, body) as RoomFields;
+      const { room, name, floor, building, bookable, comfort_range } = knownView(
+        params.room,
+        rooms,
+      );
+      const stored = { name, floor, building, bookable, comfort_range };
+      const fields = mergePatch(stored, body) as RoomFields;
       await caller.change([roomChange({ room }, fields)]);
       return roomDocument(knownView(room, rooms));
     },
@@ -96,5 +100,5 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
 function settingsOf(text: string, rooms: RoomOverview): object | undefined {
   const key = findRoom(text, rooms.known());
   const view = rooms.known().find(({ room }) => room === key);
-  return view && [view.name, view.floor, view.building, view.bookable];
+  return view && [view.name, view.floor, view.building, view.bookable, view.comfort_range];
 }

@@ -4,6 +4,8 @@ import { calendarsFeature } from "../calendars/feature.ts";
 import { controlFeature } from "../control/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { FullRoomView, KnownRoom, LaterRoomFacts, RoomView } from "../rooms/views.ts";
+import { findDiscomforts } from "../thermostats/comfort.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
 /** Returns a function that gives the facts of later features. It runs often: keep it cheap. */
@@ -14,10 +16,12 @@ function factsIn(
   const adviceIn = use(controlFeature).advice.textsFor(rooms);
   const calendars = use(calendarsFeature);
   const rules = use(roomsFeature).rules();
+  const thermostats = use(thermostatsFeature);
   return (room) => ({
     advice: adviceIn(room.room),
     calendar: calendars.stateOf(room),
     followedTargets: followedTargets(replica, rules, room),
+    outOfRange: findDiscomforts(thermostats, room),
   });
 }
 

@@ -2,16 +2,17 @@ import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { textCell } from "#base/text/csv-cell";
-import { MINUTE_MS } from "#base/time/time";
-import { described, optionalField, textParameter } from "#feature/fields";
+import { MINUTE_MS, type Millis } from "#base/time/time";
+import { described, list, optionalField, textParameter } from "#feature/fields";
 import { type Encoded, type Operation, operation } from "#feature/operation";
+import type { Span } from "../history/charts.ts";
 import { csvFormat, degreesParameter } from "../history/csv-format.ts";
 import { csvFile } from "../history/documents.ts";
 import { chartQuery, spanOfQuery } from "../history/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import type { Reports } from "./reports.ts";
-import { activitySchema, type ReportDocument, reportSchema } from "./schemas.ts";
+import { activitySchema, outOfRangeSchema, type ReportDocument, reportSchema } from "./schemas.ts";
 import { ACTIVITY_DAYS_MAX, PERIOD_PATTERN } from "./shared/period.ts";
 
 const query = v.strictObject({
@@ -26,6 +27,7 @@ const query = v.strictObject({
       "use BUILDING/FLOOR.",
   ),
 });
+const spanQuery = v.pick(chartQuery, ["from", "to"]);
 const answers = {
   200: "The report.",
   404: "The floor doesn't exist.",
@@ -40,7 +42,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
       "Get a room's past targets and comfort range, and when it was heated, cooled and in use",
     query: v.strictObject({
       room: described(textParameter("meeting-room"), "The key or name of a room."),
-      ...v.pick(chartQuery, ["from", "to"]).entries,
+      ...spanQuery.entries,
     }),
     returns: activitySchema,
     answers: {
@@ -52,13 +54,20 @@ export const reportOperations: readonly Operation<Reports>[] = [
     },
     run: ({ query, context }, reports) => {
       const room = knownRoom(query.room, context.use(roomsFeature));
-      const { fromMs, toMs } = spanOfQuery(query, context.clock.wallMs());
-      const span = [
-        Math.floor(fromMs / MINUTE_MS) * MINUTE_MS,
-        Math.ceil(toMs / MINUTE_MS) * MINUTE_MS,
-      ] as const;
-      return reports.activity(room, span);
+      return reports.activity(room, minutesOf(query, context.clock.wallMs()));
     },
+  }),
+  operation({
+    at: "GET /v1/history/out-of-range",
+    summary: "Get the hours that each room spent outside its comfort range, as in the report",
+    query: spanQuery,
+    returns: list(outOfRangeSchema),
+    answers: {
+      200: `The rooms. The list is empty for periods longer than ${ACTIVITY_DAYS_MAX} days.`,
+      429: answers[429],
+    },
+    run: ({ query, context }, reports) =>
+      reports.outOfRange(minutesOf(query, context.clock.wallMs())),
   }),
   operation({
     at: "GET /v1/report",
@@ -78,6 +87,12 @@ export const reportOperations: readonly Operation<Reports>[] = [
       csv(await reports.complete(asked), csvFormat(context, degrees).degrees),
   }),
 ];
+
+/** The period of a request, extended to whole minutes. */
+function minutesOf(asked: v.InferOutput<typeof spanQuery>, nowMs: Millis): Span {
+  const { fromMs, toMs } = spanOfQuery(asked, nowMs);
+  return [Math.floor(fromMs / MINUTE_MS) * MINUTE_MS, Math.ceil(toMs / MINUTE_MS) * MINUTE_MS];
+}
 
 /** CSV (RFC 4180) with a row for the office, each floor and each room. Unknown cells are empty. */
 function csv({ period, office, floors, rooms }: ReportDocument, degrees: Degrees): Encoded {

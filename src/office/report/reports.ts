@@ -6,6 +6,7 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Span } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
+import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { exclusionTable } from "../history/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
@@ -13,6 +14,7 @@ import { DayCache } from "./day-cache.ts";
 import { ReportJob, type ReportQuery } from "./report.ts";
 import type * as schemas from "./schemas.ts";
 import { reportSummary, temperatureLines } from "./shared/findings.ts";
+import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 import { Terms } from "./terms.ts";
 
 /** How long a caller waits before she is told the progress instead. */
@@ -96,6 +98,26 @@ export class Reports implements Service {
       if (error instanceof Refused) return [];
       throw error;
     }
+  }
+
+  /**
+   * How long each room was out of range in a span of whole minutes. The result is empty if the span
+   * is too long, or begins on a day for which there is no report. Throws `Refused`.
+   */
+  async outOfRange(span: Span): Promise<readonly schemas.OutOfRangeDocument[]> {
+    const [fromMs, toMs] = span;
+    const agoMs = this.context.clock.wallMs() - fromMs;
+    if (agoMs < 0 || agoMs > REPORT_DAYS * DAY_MS) return [];
+    if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) return [];
+
+    const { rooms } = await this.complete({ period: "this-week", span });
+    return rooms.map(({ room, name, bad_air_h, too_warm_h, too_cold_h }) => ({
+      room,
+      name,
+      bad_air_h,
+      too_warm_h,
+      too_cold_h,
+    }));
   }
 
   /** See `activityOf`. Throws `Refused` if too many requests are running. */

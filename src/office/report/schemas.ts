@@ -49,6 +49,8 @@ export const reportLimitsSchema = v.object({
   co2_ppm: v.number(),
   too_warm_degc: v.number(),
   too_cold_degc: v.number(),
+  too_humid_percent: v.optional(v.number()),
+  too_dry_percent: v.optional(v.number()),
 });
 
 const period = { from: time, to: time };
@@ -77,6 +79,15 @@ export const activitySchema = v.object({
   use: times("`on` lists the times when the room was in use."),
 });
 export type ActivityDocument = v.InferOutput<typeof activitySchema>;
+
+/** The figures of the report that say how long a room was outside its comfort range. */
+export const outOfRangeSchema = v.object({
+  ...roomFields,
+  bad_air_h: figures.bad_air_h,
+  too_warm_h: figures.too_warm_h,
+  too_cold_h: figures.too_cold_h,
+});
+export type OutOfRangeDocument = v.InferOutput<typeof outOfRangeSchema>;
 
 export const reportFiguresSchema = v.object(figures);
 
@@ -109,8 +120,7 @@ export const reportSchema = v.object({
   ),
   limits: described(
     reportLimitsSchema,
-    "The default limits at the end of the period. Rooms that have their own target or advice " +
-      "can have different limits.",
+    "The office's comfort range at the end of the period. A room can have different limits.",
   ),
   findings: described(list(reportFindingSchema), "The three most important findings."),
   office: described(reportFiguresSchema, "The combined figures for all rooms in the report."),

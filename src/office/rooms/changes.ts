@@ -4,6 +4,7 @@ import { base64urlnopad } from "@scure/base";
 import type { Change } from "#base/change";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
+import type { ComfortSettings } from "#config/shared/comfort-range";
 import type { PlanPicture, RoomDocument } from "./schemas.ts";
 import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 import { picturePartTable, pictureTable, roomTable, targetTable } from "./tables.ts";
@@ -34,6 +35,7 @@ export function targetChange(
 /** The settings of a room that a person has entered. */
 export type RoomFields = { readonly [F in "name" | "floor" | "building"]?: string | undefined } & {
   readonly bookable?: boolean | undefined;
+  readonly comfort_range?: Partial<ComfortSettings> | undefined;
 };
 
 /** Changes the settings of a room. A missing field stays, and "" deletes one. */
@@ -42,7 +44,9 @@ export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields):
   const { name = given, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);
   const shared = (changed.bookable ?? room.bookable) === false && { bookable: false };
-  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...shared });
+  const limits = changed.comfort_range ?? room.comfort_range ?? {};
+  const range = Object.keys(limits).length > 0 && { comfort_range: limits };
+  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...shared, ...range });
 }
 
 /** Sets the picture of a floor's plan. It replaces the picture in the same slot. */

@@ -3,6 +3,8 @@ import { oncePer } from "#base/once-per";
 import { fitsKind, measurementSchema, VALUE_RULE } from "#base/readings/measurement";
 import { nameOfRoomKey, PLACE_LENGTH_MAX, PLACE_PATTERN } from "#base/text/room-name";
 import { visibleJson } from "#base/text/visible-text";
+import { OWN_COMFORT_LIMITS, PATCHED_COMFORT_LIMITS } from "#config/comfort-schema";
+import { DISCOMFORTS } from "#config/shared/comfort-range";
 import {
   described,
   instant,
@@ -220,6 +222,15 @@ export const roomSchema = v.object({
     v.boolean(),
     "Whether the room can be booked. This setting is false for shared spaces, such as a kitchen.",
   ),
+  comfort_range: optionalField(
+    v.object(OWN_COMFORT_LIMITS),
+    "The limits of the office's comfort range that this room overrides, in °C, % and ppm.",
+  ),
+  out_of_range: described(
+    list(word(DISCOMFORTS)),
+    "The ways in which the room is outside its comfort range now. The range only applies during " +
+      "the room's working hours and while it is in use. Stale readings are ignored.",
+  ),
   readings: described(
     v.record(v.string(), roomValueSchema),
     "One value for each kind of reading, combined from all of the room's sensors.",
@@ -253,6 +264,7 @@ const newRoom = v.strictObject({
   floor: v.exactOptional(floorOrBuilding),
   building: v.exactOptional(floorOrBuilding),
   bookable: v.exactOptional(v.boolean("Use true or false.")),
+  comfort_range: v.exactOptional(v.strictObject(OWN_COMFORT_LIMITS)),
 });
 export type NewRoom = v.InferOutput<typeof newRoom>;
 
@@ -263,6 +275,7 @@ export const roomSettingsBody = v.pipe(
     floor: v.exactOptional(v.nullable(floorOrBuilding)),
     building: v.exactOptional(v.nullable(floorOrBuilding)),
     bookable: v.exactOptional(v.nullable(v.boolean("Use true or false."))),
+    comfort_range: v.exactOptional(v.nullable(v.strictObject(PATCHED_COMFORT_LIMITS))),
   }),
   v.description("The fields to change. Set a field to null to restore its default."),
   v.examples([{ floor: "2" }]),
@@ -278,6 +291,8 @@ export function roomDocument(room: FullRoomView): RoomDocument {
     building: room.building ?? null,
     ...roomState(room),
     bookable: room.bookable ?? true,
+    ...(room.comfort_range && { comfort_range: room.comfort_range }),
+    out_of_range: room.outOfRange,
     readings: Object.fromEntries(
       room.readings.map((reading) => [
         reading.kind,

@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { type Kind, ROOM_KINDS, targetRange } from "#base/readings/kind";
 import { PLACE_LENGTH_MAX, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import { OWN_COMFORT_LIMITS } from "#config/comfort-schema";
 import { PRESETS } from "#config/shared/thermostat-modes";
 import { EXAMPLE_KEY, roomOfRequest } from "#feature/fields";
 import { keyOfParts, nameKey, nodeKey, numberKey, singleKey, wordKey } from "#mesh/tables/keys";
@@ -46,7 +47,7 @@ export const targetTable = lwwMap<RoomAndKind, StoredTarget>({
   lists: [...lists, "thermostats"],
 });
 
-/** The names and places that people gave to rooms, and whether a room can be booked. */
+/** The names and places that people gave to rooms, and the other settings of each room. */
 export const roomTable = lwwMap({
   name: "room",
   key: nameKey,
@@ -55,6 +56,7 @@ export const roomTable = lwwMap({
     floor: v.optional(floorOrBuilding),
     building: v.optional(floorOrBuilding),
     bookable: v.optional(v.boolean("Use true or false.")),
+    comfort_range: v.optional(v.object(OWN_COMFORT_LIMITS)),
     /** See `room-life.ts`. */
     deleted: v.optional(v.literal(true)),
   }),

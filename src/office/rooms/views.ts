@@ -1,6 +1,7 @@
 import type { NodeId } from "#base/id";
 import type { Kind, Unit } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
+import type { ComfortSettings, Discomfort } from "#config/shared/comfort-range";
 import type { Preset } from "#config/shared/thermostat-modes";
 
 /** The newest value of one sensor and kind. */
@@ -88,6 +89,8 @@ export interface RoomDetails {
   readonly building?: string | undefined;
   /** False for a room that people share, such as a kitchen. Default: true. */
   readonly bookable?: boolean | undefined;
+  /** The limits that override those of the office, named as they are stored and exported. */
+  readonly comfort_range?: Partial<ComfortSettings> | undefined;
 }
 
 /** A room without its values. Listing these is cheap. */
@@ -137,6 +140,8 @@ export interface LaterRoomFacts {
   readonly calendar: CalendarNow | undefined;
   /** The kinds of target that a thermostat or a rule follows here. */
   readonly followedTargets: readonly Kind[];
+  /** The ways in which the room is outside its comfort range now. */
+  readonly outOfRange: readonly Discomfort[];
 }
 
 /** A room with the facts of all features. The feature `overview` builds it. */

@@ -1,11 +1,12 @@
-// The one range of comfort. Problems, advice, answers and the report all judge a room by it, and
-// the page draws the problems.
+// The comfort range, by which room cards, answers, the history and the report all judge a room.
+// A room is out of range when its temperature or CO₂ level is outside the range during its working
+// hours, or while it is in use.
 
 import { KINDS, type Kind } from "#base/readings/kind";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import { workingPeriod } from "#base/time/week";
-import type { Rule } from "#config/shared/rule";
-import { roomsFeature } from "../rooms/feature.ts";
+import { type ComfortSettings, DISCOMFORTS, type Discomfort } from "#config/shared/comfort-range";
+import { roomTable } from "../rooms/tables.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -14,13 +15,16 @@ import { aimOf } from "./aim.ts";
 import type { Thermostats } from "./thermostats.ts";
 
 /** A working thermostat keeps its room this close to the setpoint. */
-const SWING_DEGC = 1.5;
+const SWING_DEGC = 1;
 const ANY_VALUE = { low: -Infinity, high: Infinity };
 
 export interface ComfortLimits {
   readonly co2_ppm: number;
   readonly too_warm_degc: number;
   readonly too_cold_degc: number;
+  /** The days that version 0.5.0 recorded have no limits for humidity. */
+  readonly too_humid_percent?: number | undefined;
+  readonly too_dry_percent?: number | undefined;
 }
 
 export interface Comfort {
@@ -29,53 +33,36 @@ export interface Comfort {
   readonly applies: boolean;
 }
 
-interface Aims {
-  /** The setpoints that people chose, in °C. */
-  readonly temperatures: readonly number[];
-  readonly co2?: number | undefined;
-}
-
 /**
- * The limits of the strictest advice among `rules`, or else the usual ones. A setpoint only widens
- * the usual range, so choosing one never makes a room too warm or too cold.
+ * The limits for these settings. They are widened to include the `setpoints` (in °C) of the room's
+ * thermostat, so that a room isn't blamed for having the temperature that somebody chose.
  */
-export function limitsOf(rules: readonly Rule[], { temperatures, co2 }: Aims): ComfortLimits {
-  // Advice with `needs` follows the limits, so it can't set them.
-  const advice = rules.filter((rule) => rule.say && !rule.needs && rule.while !== "empty");
-  const advised = (kind: Kind, side: "above" | "below", targets: readonly number[]) => {
-    const limits = advice.flatMap((rule) => {
-      if (rule.kind !== kind) return [];
-      const distance = side === "above" ? rule.aboveTarget : rule.belowTarget;
-      if (distance === undefined || targets.length === 0) return rule[side] ?? [];
-      const byTarget =
-        side === "above" ? Math.max(...targets) + distance : Math.min(...targets) - distance;
-      return [rule[side] ?? byTarget, byTarget];
-    });
-    if (limits.length === 0) return undefined;
-    return side === "above" ? Math.min(...limits) : Math.max(...limits);
-  };
+export function limitsOf(range: ComfortSettings, setpoints: readonly number[] = []): ComfortLimits {
+  // Edits on different Pis can leave a lower limit above the upper one. The two then swap roles.
+  const temperatures = [range.temperature_low, range.temperature_high];
+  const humidities = [range.humidity_low, range.humidity_high];
+  for (const degC of setpoints) {
+    temperatures.push(+(degC - SWING_DEGC).toFixed(2), +(degC + SWING_DEGC).toFixed(2));
+  }
 
-  const { low, high } = usualRange("temperature");
-  const warm = Math.max(high, Math.max(...temperatures) + SWING_DEGC);
-  const cold = Math.min(low, Math.min(...temperatures) - SWING_DEGC);
   return {
-    co2_ppm: advised("co2", "above", co2 ? [co2] : []) ?? co2 ?? usualRange("co2").high,
-    too_warm_degc: +(advised("temperature", "above", temperatures) ?? warm).toFixed(2),
-    too_cold_degc: +(advised("temperature", "below", temperatures) ?? cold).toFixed(2),
+    co2_ppm: range.co2_high,
+    too_warm_degc: Math.max(...temperatures),
+    too_cold_degc: Math.min(...temperatures),
+    too_humid_percent: Math.max(...humidities),
+    too_dry_percent: Math.min(...humidities),
   };
 }
 
 /** The limits of a room now. An unknown room has those of the office. */
 export function limitsIn(thermostats: Thermostats, room: string): ComfortLimits {
-  const { use } = thermostats.context;
-  const rules = use(roomsFeature)
-    .rules()
-    .filter((rule) => (rule.room ?? room) === room);
-  const co2 = use(roomsFeature).targets.get(room, "co2");
-  return limitsOf(rules, {
-    temperatures: setpointsIn(thermostats, room),
-    co2: co2 && Number(co2.value),
-  });
+  return limitsOf(settingsIn(thermostats, room), setpointsIn(thermostats, room));
+}
+
+function settingsIn({ context }: Thermostats, room: string): ComfortSettings {
+  const office = context.use(settingsFeature).now.comfort_range;
+  const own = roomTable.get(context.replica, room)?.comfort_range;
+  return own === undefined ? office : { ...office, ...own };
 }
 
 export function comfortIn(
@@ -101,17 +88,32 @@ export function sideOf(limits: ComfortLimits, kind: Kind, value: number) {
   return value < low ? "below" : undefined;
 }
 
-/** The problem that a value is while the limits apply. */
+/** How a value makes its room uncomfortable while the limits apply. Undefined if it doesn't. */
 export function discomfortOf(limits: ComfortLimits, kind: Kind, value: number) {
   const side = sideOf(limits, kind, value);
-  if (kind === "co2" && side === "above") return "room-stuffy";
+  if (kind === "co2" && side === "above") return "stuffy";
   if (kind !== "temperature" || side === undefined) return undefined;
-  return side === "above" ? "room-warm" : "room-cold";
+  return side === "above" ? "warm" : "cold";
+}
+
+/** The ways in which a room is out of range now. */
+export function findDiscomforts(thermostats: Thermostats, view: RoomView): readonly Discomfort[] {
+  const judgeBy = (limits: ComfortLimits) =>
+    view.readings.map(
+      ({ kind, value, stale }) => !stale && discomfortOf(limits, kind, Number(value)),
+    );
+
+  // Most rooms are within the range as it is set, so their thermostats don't have to be read.
+  if (!judgeBy(limitsOf(settingsIn(thermostats, view.room))).some(Boolean)) return [];
+
+  const { limits, applies } = comfortIn(thermostats, view);
+  const found = applies ? judgeBy(limits) : [];
+  return DISCOMFORTS.filter((discomfort) => found.includes(discomfort));
 }
 
 /** Whether a room is too warm, is not known to be empty, and has no cooling that is turned on. */
 export function needsCooling(thermostats: Thermostats, view: RoomView): boolean {
-  const { room, readings, occupancy } = view;
+  const { room, occupancy } = view;
   const mode = thermostats.policyOf(room)?.mode;
   const coolers = equipmentByRoom(thermostats.context.replica).get(room)?.cooling ?? [];
   const isCooled =
@@ -120,9 +122,7 @@ export function needsCooling(thermostats: Thermostats, view: RoomView): boolean 
     coolers.some((one) => isDoing(thermostats.context, one, "cooling"));
   if (isCooled || occupancy?.state === "empty") return false;
 
-  const comfort = comfortIn(thermostats, view);
-  const degC = Number(readings.find(({ kind, stale }) => kind === "temperature" && !stale)?.value);
-  return sideOf(comfort.limits, "temperature", degC) === "above" && comfort.applies;
+  return findDiscomforts(thermostats, view).includes("warm");
 }
 
 /** The range outside which a chart marks values. Undefined for a kind that has none. */
@@ -131,23 +131,19 @@ export function comfortRange(limits: ComfortLimits, kind: Kind) {
   return kind === "temperature" || kind === "humidity" ? rangeOf(limits, kind) : undefined;
 }
 
-function usualRange(kind: Kind) {
-  return KINDS[kind].comfort ?? ANY_VALUE;
-}
-
 function rangeOf(limits: ComfortLimits, kind: Kind) {
   if (kind === "temperature") return { low: limits.too_cold_degc, high: limits.too_warm_degc };
-  return kind === "co2" ? { low: limits.co2_ppm, high: limits.co2_ppm } : usualRange(kind);
+  if (kind === "co2") return { low: limits.co2_ppm, high: limits.co2_ppm };
+
+  const { low, high } = KINDS[kind].comfort ?? ANY_VALUE;
+  if (kind !== "humidity") return { low, high };
+  return { low: limits.too_dry_percent ?? low, high: limits.too_humid_percent ?? high };
 }
 
-/** The setpoints of today's working hours. Without a thermostat that is on, the room's target. */
+/** The setpoints of today's working hours. There are none unless the thermostat is on. */
 function setpointsIn(thermostats: Thermostats, room: string): readonly number[] {
-  const { use } = thermostats.context;
   const policy = thermostats.policyOf(room);
-  if (policy === undefined || policy.mode === "off") {
-    const target = use(roomsFeature).targets.get(room, "temperature");
-    return [Number(target?.value ?? use(settingsFeature).now.thermostat.comfort)];
-  }
+  if (policy === undefined || policy.mode === "off") return [];
 
   const today = thermostats.choices.todayOf(room);
   const facts = { today, workInMs: 0, isEarly: false, isOccupied: true, isWindowOpen: false };

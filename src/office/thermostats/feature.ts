@@ -9,6 +9,7 @@
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
+import { checkComfortChanges } from "./comfort-changes.ts";
 import { checkThermostatChanges, thermostatOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
 import { earlyStartTable } from "./tables.ts";
@@ -27,6 +28,9 @@ export const thermostatsFeature: Feature<Thermostats> = {
       keyOf: ({ room }) => room,
     }),
   ],
-  checkChanges: checkThermostatChanges,
+  checkChanges(changes, thermostats, requester) {
+    checkComfortChanges(changes, thermostats.context);
+    checkThermostatChanges(changes, thermostats, requester);
+  },
   create: (context) => new Thermostats(context),
 };

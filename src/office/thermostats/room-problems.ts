@@ -1,4 +1,4 @@
-// The problems of rooms: stale readings, a paused thermostat, and air that people find unpleasant.
+// The problems of rooms: stale readings, a paused thermostat, and thermometers that disagree.
 
 import { type Fault, fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
@@ -13,7 +13,6 @@ import { offlineProblemId } from "../nodes/problems.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { sensorName } from "../rooms/shared/sensor-name.ts";
 import type { ReadingView, RoomView } from "../rooms/views.ts";
-import { type Comfort, comfortIn, discomfortOf } from "./comfort.ts";
 import type { Thermostats } from "./thermostats.ts";
 
 /** The steps in which the age of a stale reading is reported during its first hour, in seconds. */
@@ -44,7 +43,7 @@ export function roomProblems(
       problem: problemOf(found, { subject, room, cause: old && causeOf(old) }),
       sinceMs: old?.staleSinceMs ?? changedMs,
     });
-    const problems = discomfort(view, comfortIn(thermostats, view)).map((found) => inRoom(found));
+    const problems: RoomProblem[] = [];
 
     const thermometer = readings.find(({ kind }) => kind === "temperature");
     if (thermostats.isPaused(view)) problems.push(inRoom(fault("thermostat-paused"), thermometer));
@@ -95,17 +94,4 @@ function causesOfStaleReadings({ use }: FeatureContext): (old: ReadingView) => s
     deviceProblems(use(devicesFeature)).map((one) => [one.subject.id, one.id]),
   );
   return ({ sensorKey, node }) => devices.get(deviceOfSensor(sensorKey)) ?? pis.get(node);
-}
-
-function discomfort({ readings }: RoomView, comfort: Comfort): readonly Fault[] {
-  const { limits } = comfort;
-  return readings.flatMap((reading): Fault[] => {
-    const value = Number(reading.value);
-    const type = discomfortOf(limits, reading.kind, value);
-    if (type === undefined || reading.stale || !comfort.applies) return [];
-    if (type === "room-stuffy") return [fault(type, { ppm: Math.round(value) })];
-
-    const { too_cold_degc: low_c, too_warm_degc: high_c } = limits;
-    return [fault(type, { temperature_c: value, low_c, high_c })];
-  });
 }

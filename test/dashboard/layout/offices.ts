@@ -14,7 +14,7 @@ import { serve } from "../../support/api-harness.ts";
 import { type Bearer, MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { TARGET_RULE } from "../../support/office-changes.ts";
 import { LONG_NAME } from "../booked-office.ts";
-import { steadyActivity, wavyChart, wavyRooms } from "../fake-history.ts";
+import { coldCellar, steadyActivity, wavyChart, wavyRooms } from "../fake-history.ts";
 import { fakeReport, serveReports } from "../fake-report.ts";
 import { macOf } from "../people-office.ts";
 import { staticDir } from "../six-rooms.ts";
@@ -85,6 +85,7 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
   // The office's time stands still from here on, so each run sees the same pages.
   context.mock.method(lab.use(historyFeature), "chart", wavyChart);
   context.mock.method(lab.use(reportFeature), "activity", steadyActivity);
+  context.mock.method(lab.use(reportFeature), "outOfRange", coldCellar);
   context.mock.method(lab.use(historyFeature), "drawRooms", wavyRooms);
   const wallMs = () => lab.context.clock.wallMs();
   const clock = { wallMs, monotonicMs: () => performance.now() };

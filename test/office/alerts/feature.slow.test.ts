@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { type Fault, fault } from "#base/problems/fault";
-import { inOrder } from "#base/problems/order";
 import { problemOf } from "#base/problems/problem";
 import { err } from "#base/result";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -166,7 +165,7 @@ test("a room's problems name their cause: the Pi of its only thermometer", async
   await lab.call("PATCH /v1/thermostats/lab", { mode: "heat", comfort: 25 });
   await lab.call("PUT /v1/targets/lab/temperature", { value: 25 });
   await office.run(5 * SECOND_MS);
-  assert.deepEqual(await shortList(lab), ["Lab: room-cold", "Lab: room-stuffy"]);
+  assert.deepEqual(await shortList(lab), []);
 
   hall.kill();
   await office.run(MINUTE_MS);
@@ -177,18 +176,6 @@ test("a room's problems name their cause: the Pi of its only thermometer", async
     effects.map(({ type }) => type),
     ["thermostat-paused", "reading-stale"],
   );
-});
-
-test("a cold room is listed before a low battery", () => {
-  const device = { kind: "device", id: "climate", name: "Climate" } as const;
-  const battery = problemOf(fault("battery-low", { percent: 9 }), { subject: device, room: "lab" });
-  const tooCold = fault("room-cold", { temperature_c: 16, low_c: 19, high_c: 25 });
-  const cold = problemOf(tooCold, {
-    subject: { kind: "room", id: "lab", name: "Lab" },
-    room: "lab",
-  });
-
-  assert.deepEqual(inOrder([battery, cold]), [cold, battery]);
 });
 
 test("a low battery is not the cause of a failure, which would then go untold", async (context) => {

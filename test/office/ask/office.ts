@@ -1,6 +1,7 @@
 import { problemOf } from "#base/problems/problem";
 import type { Kind } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
+import { DEFAULT_COMFORT } from "#config/shared/comfort-range";
 import { instant } from "#feature/fields";
 import type { AskView } from "#office/ask/view";
 import type { ChartPoint } from "#office/history/charts";
@@ -50,6 +51,7 @@ function roomOf([room, number, values]: (typeof ROOMS)[number]): FullRoomView {
     advice: [],
     calendar: undefined,
     followedTargets,
+    outOfRange: [],
     motion: isTaken,
     count: undefined,
     occupancy,
@@ -60,6 +62,7 @@ const STORAGE: FullRoomView = {
   room: "storage",
   advice: [],
   calendar: undefined,
+  outOfRange: [],
   followedTargets: [],
   readings: [
     reading({
@@ -215,7 +218,7 @@ export const OFFICE: AskView = {
   targets: [TARGET],
   actuators: ACTUATORS,
   thermostats: [],
-  comfortIn: () => ({ limits: limitsOf([], { temperatures: [] }), applies: true }),
+  comfortIn: () => ({ limits: limitsOf(DEFAULT_COMFORT), applies: true }),
   report: async () => [
     { room: "meeting-room", bad_air_h: 4, too_warm_h: 0, too_cold_h: 0, energy_kwh: 12.5 },
   ],

@@ -7,7 +7,6 @@ import { noteChanges, termChanges, termsTable } from "#office/report/tables";
 import { ruleFrom, Terms } from "#office/report/terms";
 import { targetChange } from "#office/rooms/changes";
 import { roomValue } from "#office/rooms/room-rule";
-import { limitsOf } from "#office/thermostats/comfort";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -25,30 +24,15 @@ async function lab(context: TestContext, more = "") {
   return { office, pi, skip, row };
 }
 
-test("the strictest advice gives a limit, and the target where there is none", () => {
-  const rule = { kind: "temperature", forMs: 0, hysteresis: 0, say: "Do" } as const;
-  const of = (...args: Parameters<typeof limitsOf>) => Object.values(limitsOf(...args));
-  assert.deepEqual(of([], { temperatures: [21] }), [1_000, 25, 19]);
-  assert.deepEqual(of([], { temperatures: [26], co2: 800 }), [800, 27.5, 19]);
-  const rules = [
-    { ...rule, above: 29, below: 20 },
-    { ...rule, aboveTarget: 2, belowTarget: 3 },
-    { ...rule, kind: "co2", above: 1_400, aboveTarget: 100 },
-    { kind: "co2", above: 900, forMs: 0, hysteresis: 0, switch: "ventilation" },
-  ] as const;
-  assert.deepEqual(of(rules, { temperatures: [26] }), [1_400, 28, 23]);
-});
-
 test("a cooled room in Singapore is not too warm, and each day keeps its limits", async (t) => {
   const { pi, skip, row } = await lab(t);
-  await pi.setOffice({ rules: { den: { room: "den", kind: "temperature", above: 9, say: "A" } } });
   pi.measure(27);
   await skip(DAY_MS);
-  await pi.change([targetChange("lab", "temperature", 26, null)]);
+  await pi.setOffice({ comfort_range: { temperature_high: 27.5 } });
   await skip(HOUR_MS);
   pi.measure(27);
   await skip(7 * DAY_MS);
-  await pi.change([targetChange("lab", "temperature", 18, 26)]);
+  await pi.call("PATCH /v1/rooms/lab", { comfort_range: { temperature_high: 22 } });
   await skip(HOUR_MS);
   const { too_warm_h, limits } = await row();
   // Only the first reading was too warm, and it lasts to the end of its 22nd minute.

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
-import type { Problem } from "#base/problems/problem";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { lookOf } from "#dashboard/problems/room-look";
 import type { AnswerDocument } from "#office/ask/schemas";
+import type { OutOfRangeDocument } from "#office/report/schemas";
 import { targetChange } from "#office/rooms/changes";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { thermostatTable } from "#office/rooms/targets/tables";
@@ -22,6 +22,8 @@ interface Scene {
   readonly degC: number;
   readonly ppm: number;
   readonly rules: object;
+  readonly officeRange?: object;
+  readonly roomRange?: object;
 }
 
 const scenes = fc.record<Scene>({
@@ -32,6 +34,8 @@ const scenes = fc.record<Scene>({
   degC: fc.integer({ min: 28, max: 62 }).map((halves) => halves / 2),
   ppm: fc.constantFrom(500, 900, 1_000, 1_100),
   rules: fc.constantFrom({}, { warm: READY_RULES.warm }, { stuffy: { above: 800 } }),
+  officeRange: fc.constantFrom({}, { temperature_low: 21, co2_high: 800 }),
+  roomRange: fc.constantFrom({}, { temperature_high: 22 }, { temperature_low: 15 }),
 });
 
 const TROUBLES = [
@@ -47,6 +51,8 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   const pi = await office.add("lab-pi", "lab", JSON.stringify({ actuators }));
   pi.host.parts.clock.step(scene.hours * HOUR_MS + 10 * MINUTE_MS);
   await pi.setOffice({ rules: { ...scene.rules, ac: { ...READY_RULES.ac, for: null } } });
+  await pi.setOffice({ comfort_range: scene.officeRange ?? {} });
+  await pi.call("PATCH /v1/rooms/lab", { comfort_range: scene.roomRange ?? {} });
   pi.measure(scene.degC);
   pi.measure(scene.ppm, { kind: "co2", sensor: "air" });
   if (scene.motion !== undefined) pi.measure(scene.motion, { kind: "motion", sensor: "pir" });
@@ -58,12 +64,15 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
 
   const ask = async (question: string) =>
     (await office.wait(pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURI(question)}`))).answer;
-  const alerts = await pi.call<Problem[]>("GET /v1/alerts");
-  const problems = alerts.filter(({ subject }) => subject.kind === "room");
+  const room = await pi.call<RoomDocument>("GET /v1/rooms/lab");
+  const [history] = await office.wait(
+    pi.call<OutOfRangeDocument[]>("GET /v1/history/out-of-range"),
+  );
   const [row] = (await reportOf(pi, "this-week")).rooms;
   const found: string[] = [];
   for (const [word, figure] of TROUBLES) {
-    const isSo = problems.some(({ type }) => type === `room-${word}`);
+    const isSo = room.out_of_range.includes(word);
+    assert.equal(history?.[figure], row?.[figure], figure);
     assert.equal(Number(row?.[figure]) > 0, isSo, figure);
     for (const question of [`is the lab ${word}`, `was the lab ${word} today`, `${word} rooms`]) {
       const answer = await ask(question);
@@ -71,7 +80,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
     }
     if (isSo) found.push(word);
   }
-  assert.equal(lookOf(problems), found[0]);
+  assert.equal(lookOf(room, []), found[0]);
 
   const uncomfortable = en("roomNotFine", { qualities: /(hot|cold|stuffy).*/ });
   assert.equal(uncomfortable.test(await ask("is the lab comfortable")), found.length > 0);
@@ -83,7 +92,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   return [...found, ...(hasAdvice ? ["AC"] : [])].join(" ");
 }
 
-test("card, problem, answer and report agree, in any room and at any time", (context) =>
+test("card, answer, history and report agree, in any room and at any time", (context) =>
   fc.assert(
     fc.asyncProperty(scenes, async (scene) => void (await troublesIn(context, scene))),
     { numRuns: 20, endOnFailure: true },
@@ -91,6 +100,15 @@ test("card, problem, answer and report agree, in any room and at any time", (con
 
 const WARM = { hours: 2, jobs: [], target: undefined, motion: 1, degC: 28, ppm: 500, rules: {} };
 const CASES: readonly (readonly [string, Partial<Scene>, string])[] = [
+  ["a room that is heated to 17 °C", { jobs: ["heating"], target: 17, degC: 16.5 }, ""],
+  ["a cold room with a target but no heater", { target: 17, degC: 17 }, "cold"],
+  [
+    "a room above the limit of a rule",
+    { degC: 21, ppm: 900, rules: { stuffy: { above: 800 } } },
+    "",
+  ],
+  ["a room below the office's limit", { degC: 20, officeRange: { temperature_low: 21 } }, "cold"],
+  ["a room within its own range", { roomRange: { temperature_high: 30 } }, ""],
   ["a room above its heater's target", { jobs: ["heating"], target: 21, degC: 23.5 }, ""],
   ["a room below a new target", { jobs: ["heating"], target: 23, degC: 20.8 }, ""],
   ["a warm room whose cooling is off", { jobs: ["cooling"] }, "warm AC"],

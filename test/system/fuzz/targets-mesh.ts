@@ -130,7 +130,13 @@ const office: FuzzTarget = {
     const people = personDocuments(devices, ownersByMac(replica), HOUR_MS);
     const documents = [
       rooms.map((room) =>
-        roomDocument({ ...room, advice: [], calendar: undefined, followedTargets: [] }),
+        roomDocument({
+          ...room,
+          advice: [],
+          calendar: undefined,
+          outOfRange: [],
+          followedTargets: [],
+        }),
       ),
       nodes.map(nodeDocument),
       devices,

@@ -86,7 +86,7 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
 
 ${cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns])}
 BAD AIR is time above ${limits.co2_ppm} ppm. WARM is time above ${warm}.
-COLD is time below ${cold}. A room's own target or advice rule changes these limits.
+COLD is time below ${cold}. A room can have its own comfort range.
 The limits apply during working hours and whenever a room is in use.
 USE covers working hours only. An empty cell means that there is no data.
 `;

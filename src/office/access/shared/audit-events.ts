@@ -1,10 +1,12 @@
 // Says for each LWW map what a change of it did. `test/office/access/sentences.test.ts` fails for
 // an LWW map that is missing here.
 
+import { mappingOf } from "#base/settings/values";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { spanText } from "#base/time/duration";
 import { WEEKDAYS } from "#base/time/week";
 import { zonedText } from "#base/time/zoned-text";
+import { COMFORT_FIELDS } from "#config/shared/comfort-range";
 import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import type { Wording } from "./wording.ts";
 
@@ -172,7 +174,11 @@ function room({ first, deleted, before, now, old }: Told, words: Wording) {
   const to = textOf(now.name) ?? nameOfRoomKey(first);
   if (now.deleted) return words.say("room-deleted", { room: now.name ? to : from });
 
-  const parts = [...placeChanges(room, old, now, words), ...bookableChanges(room, old, now, words)];
+  const parts = [
+    ...placeChanges(room, old, now, words),
+    ...bookableChanges(room, old, now, words),
+    ...comfortChanges(room, old, now, words),
+  ];
   if (before && from !== to) parts.unshift(words.say("room-renamed", { from, to }));
 
   const existed = before && !old.deleted;
@@ -192,6 +198,13 @@ function placeChanges(room: string, old: Fields, now: Fields, words: Wording): s
     if (figures.to === undefined) return words.say(`${place}-removed`, figures);
     return words.say(place, figures);
   });
+}
+
+function comfortChanges(room: string, old: Fields, now: Fields, words: Wording): string[] {
+  const before = mappingOf(old.comfort_range);
+  const after = mappingOf(now.comfort_range);
+  if (COMFORT_FIELDS.every((field) => before[field] === after[field])) return [];
+  return [words.say("comfort-range", { room })];
 }
 
 /** A room is bookable unless its field is explicitly false. */

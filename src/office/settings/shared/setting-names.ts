@@ -4,6 +4,7 @@ import { type Degrees, differenceIn } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";
 import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
+import { COMFORT_FIELDS, COMFORT_KINDS } from "#config/shared/comfort-range";
 import { sectionOf } from "./settings-pages.ts";
 
 /** Each `path` names a setting, such as `presence.away_after`. */
@@ -44,7 +45,10 @@ export class SettingNames {
 }
 
 /** The kind of a number that has no setting `kind` beside it. */
-export function kindOfSetting(path: string): "temperature" | undefined {
+export function kindOfSetting(path: string): "temperature" | "humidity" | "co2" | undefined {
+  const limit = COMFORT_FIELDS.find((field) => path.endsWith(`comfort_range.${field}`));
+  if (limit !== undefined) return COMFORT_KINDS[limit];
+
   return /^thermostat\.|\.temperature_offset$/.test(path) ? "temperature" : undefined;
 }
 

@@ -6,7 +6,7 @@ import type { SettingsPage } from "#base/problems/problem-types";
  * shorter one.
  */
 export const SETTINGS_SECTIONS = {
-  hours: ["week", "office", "thermostat"],
+  hours: ["week", "office", "thermostat", "comfort_range"],
   rules: ["rules", "office.quiet_hours", "occupancy", "presence"],
   alerts: ["notifications"],
   integrations: ["mqtt", "chat", "calendars", "influx", "history", "updates"],

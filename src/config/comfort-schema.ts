@@ -1,0 +1,37 @@
+import * as v from "valibot";
+import { KINDS, UNITS } from "#base/readings/kind";
+import { between, mapping, withDefault } from "#base/settings/schema-values";
+import {
+  COMFORT_KINDS,
+  type ComfortField,
+  DEFAULT_COMFORT,
+  mapComfortFields,
+} from "./shared/comfort-range.ts";
+
+const DESCRIPTIONS: Readonly<Record<ComfortField, string>> = {
+  temperature_low: "A room is too cold below this temperature, in °C.",
+  temperature_high: "A room is too warm above this temperature, in °C.",
+  humidity_low: "Charts and answers treat the air as dry below this relative humidity, in %.",
+  humidity_high: "Charts and answers treat the air as humid above this relative humidity, in %.",
+  co2_high: "A room is stuffy above this CO₂ level, in ppm.",
+};
+
+/** A limit can be any value that a sensor can report, so that it also fits a cold store. */
+const LIMITS = mapComfortFields((field) => {
+  const { min, max, unit } = KINDS[COMFORT_KINDS[field]];
+  return between(min, max, `a number from ${min} to ${max} ${UNITS[unit].symbol}`);
+});
+
+export const officeComfortRange = mapping(
+  mapComfortFields((field) =>
+    withDefault(LIMITS[field], DEFAULT_COMFORT[field], DESCRIPTIONS[field]),
+  ),
+);
+
+/** The limits that a room overrides. */
+export const OWN_COMFORT_LIMITS = mapComfortFields((field) => v.exactOptional(LIMITS[field]));
+
+/** In a patch, null makes the room use the office's limit again. */
+export const PATCHED_COMFORT_LIMITS = mapComfortFields((field) =>
+  v.exactOptional(v.nullable(LIMITS[field])),
+);

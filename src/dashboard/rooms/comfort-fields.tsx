@@ -1,0 +1,65 @@
+// The part of a room's settings in which it overrides the office's comfort range.
+
+import { useEffect, useState } from "preact/hooks";
+import { KINDS } from "#base/readings/kind";
+import { mappingOf, withValue } from "#base/settings/values";
+import {
+  COMFORT_FIELDS,
+  COMFORT_KINDS,
+  type ComfortSettings,
+  DEFAULT_COMFORT,
+} from "#config/shared/comfort-range";
+import type { SettingsDocument } from "#office/settings/schemas";
+import { fetchDocument } from "../connection/requests.ts";
+import { Amount } from "../forms/settings-controls.tsx";
+import { settingsTexts } from "../forms/settings-texts.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+
+interface Props {
+  readonly limits: Partial<ComfortSettings>;
+  change(limits: Partial<ComfortSettings>): void;
+}
+
+/** The fields are folded unless the room has its own limits. An empty one shows the office's. */
+export function ComfortFields({ limits, change }: Props) {
+  const t = useTexts("room-panel");
+  const { names } = settingsTexts(useLocale());
+  const [isOpen, setOpen] = useState(Object.keys(limits).length > 0);
+  const office = useOfficeRange();
+
+  return (
+    <details class="wide" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{names.title("comfort_range")}</summary>
+      <p class="note">
+        {names.help("comfort_range")} {t("comfortHint")}
+      </p>
+      <div class="comfort-fields">
+        {COMFORT_FIELDS.map((field) => {
+          const { min, max } = KINDS[COMFORT_KINDS[field]];
+          const path = `comfort_range.${field}`;
+          return (
+            <div key={field}>
+              <label for={`room-${field}`}>{names.title(path)}</label>
+              <Amount
+                common={{ id: `room-${field}`, required: false }}
+                schema={{ minimum: min, maximum: max, default: office?.[field] }}
+                name={field}
+                path={path}
+                around={limits}
+                value={limits[field]}
+                change={(value) => change(withValue(limits, [field], value))}
+              />
+            </div>
+          );
+        })}
+      </div>
+    </details>
+  );
+}
+
+/** The office's comfort range. Undefined until it is loaded. */
+function useOfficeRange(): ComfortSettings | undefined {
+  const [settings, setSettings] = useState<SettingsDocument>();
+  useEffect(() => void fetchDocument<SettingsDocument>("/v1/settings").then(setSettings), []);
+  return settings && { ...DEFAULT_COMFORT, ...mappingOf(settings.values.comfort_range) };
+}

@@ -1,0 +1,52 @@
+import type { Change } from "#base/change";
+import { mistakeLine, reason } from "#base/settings/mistake";
+import {
+  type ComfortSettings,
+  DEFAULT_COMFORT,
+  mapComfortFields,
+} from "#config/shared/comfort-range";
+import type { FeatureContext } from "#feature/feature";
+import { Refused } from "#feature/operation";
+import { roomTable } from "../rooms/tables.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { settingsTable } from "../settings/tables.ts";
+
+const PAIRS = [
+  ["temperature_low", "temperature_high"],
+  ["humidity_low", "humidity_high"],
+] as const;
+
+/**
+ * Throws `Refused` if an edit of the office's or a room's comfort range makes its limits cross.
+ * Concurrent edits can still cross them, and such a range doesn't stand in the way of other edits.
+ */
+export function checkComfortChanges(changes: readonly Change[], context: FeatureContext): void {
+  const before = context.use(settingsFeature).now.comfort_range;
+  const written = settingsTable.writtenBy(changes);
+  const office = mapComfortFields((field) => {
+    const change = written.findLast(({ key }) => key === `comfort_range.${field}`);
+    return change ? Number(change.value?.value ?? DEFAULT_COMFORT[field]) : before[field];
+  });
+  checkOrder([settingsTable.name], before, office);
+
+  for (const { key, value } of roomTable.writtenBy(changes)) {
+    if (value?.comfort_range === undefined) continue;
+
+    const own = roomTable.get(context.replica, key)?.comfort_range;
+    checkOrder([roomTable.name, key], { ...office, ...own }, { ...office, ...value.comfort_range });
+  }
+}
+
+function checkOrder(row: readonly string[], before: ComfortSettings, after: ComfortSettings): void {
+  for (const [low, high] of PAIRS) {
+    const edited = [low, high].find((field) => before[field] !== after[field]);
+    if (edited === undefined || after[low] < after[high]) continue;
+
+    const place = ["comfort_range", edited];
+    const detail =
+      `The lower limit (${after[low]}) must be below the upper limit (${after[high]}). ` +
+      "Change one of them.";
+    const mistake = { place: [...row, ...place], detail, ...reason("crossed-limits") };
+    throw new Refused(422, mistakeLine({ place, detail }), [mistake]);
+  }
+}
