@@ -154,6 +154,7 @@ test("comfort limits are entered in °F, and merged one by one", { skip }, async
   await patch("/v1/settings", { office: { temperature_unit: "F" } });
   await page.goto(`${api}/#/settings/hours`);
   await page.reload();
+  await page.locator("summary", { hasText: "Comfort range" }).click();
   await field("Too warm above").fill("86");
   await patch("/v1/settings", { comfort_range: { temperature_high: 26 } });
   const sent = await saveAndChoose(/Too warm above.*78\.8.*86/, "Your value");
