@@ -26,7 +26,7 @@ ${LIST.join("\n")}
   --warm-up 60      seconds before a measurement; "card" waits 5 times as long
   --seconds 60      length of a measurement; "card" measures 15 times as long
   --scenario typical
-                    the office of 500 devices has thermostats, advice, an alert webhook and an open
+                    the office of 500 devices has thermostats, a rule, an alert webhook and an open
                     dashboard; with "sensors-only" it has none of them
   --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
   --share 20        the percent of a core that each Pi gets in "restart"; with 100, that section

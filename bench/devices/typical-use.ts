@@ -26,7 +26,7 @@ export async function addHeaters(
   }
 }
 
-/** Adds an advice rule, and a webhook that receives advice and alerts. */
+/** Adds a rule for stuffy air, and a webhook that receives alerts. */
 export async function addAnnouncements(pi: Pi): Promise<void> {
   const webhook = createServer((_, response) => response.end());
   await once(webhook.listen(0, "127.0.0.1"), "listening");

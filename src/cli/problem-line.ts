@@ -18,7 +18,7 @@ export function problemList(
   const lines = problems.slice(0, PROBLEMS_MAX).map((problem): Cell => {
     const line = problemLine(problem, degrees);
     const text = problem.subject.id === local?.id ? local.respell(line) : line;
-    return problem.severity === "notice" ? text : { text, tone: "bad" };
+    return problem.severity === "info" ? text : { text, tone: "bad" };
   });
   const left = problems.length - lines.length;
   return left === 0 ? lines : [...lines, `... and ${left} more. To list them all, add --json.`];

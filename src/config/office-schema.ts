@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { LOCALE_PATTERN } from "#base/language/formats";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { canBeOfficeNetwork, isSubnet } from "#base/network/private-networks";
+import { SEVERITIES } from "#base/problems/order";
 import { ROOM_KINDS, targetRange } from "#base/readings/kind";
 import { typed } from "#base/settings/mistake";
 import {
@@ -119,8 +120,8 @@ const office = mapping({
   ),
   quiet_hours: optional(
     dayPart,
-    "The hours during which no advice is shown. Rules that have `hours` or `switch` are " +
-      "not affected.",
+    "The hours during which rules raise no alerts of the severity `info`. Rules that have " +
+      "`hours` or `switch` are not affected.",
   ),
 });
 
@@ -270,6 +271,16 @@ export const ruleSettings = v.pipe(
   mapping({
     kind: optional(oneOf(ROOM_KINDS), "The measurement that the rule checks."),
     room: optional(room, "The room that the rule applies to. Defaults to all rooms."),
+    sensor: optional(
+      name,
+      "The ID of the only device to check, such as a probe in a fridge. The device doesn't have " +
+        "to count for its room. For one probe of a device, use `ID.PROBE`.",
+    ),
+    each_sensor: optional(
+      flag,
+      "Whether to check each sensor that counts for the room separately. By default, the rule " +
+        "checks the room's value, which is the median of those sensors.",
+    ),
     above: optional(number, "The rule applies while the reading is above this value."),
     below: optional(number, "The rule applies while the reading is below this value."),
     above_target: optional(
@@ -296,9 +307,12 @@ export const ruleSettings = v.pipe(
       "Limits the rule to times when the room is occupied, or when it is empty.",
     ),
     hours: optional(
-      v.union([v.literal("working"), dayPart], typed("day-part", `working, or ${DAY_PART}`)),
+      v.union(
+        [v.literal("working"), v.literal("closed"), dayPart],
+        typed("day-part", `working, closed, or ${DAY_PART}`),
+      ),
       "Limits the rule to a time range such as `08:00-12:00`. Use `working` for the " +
-        "room's working hours.",
+        "room's working hours, and `closed` for all other times, including holidays.",
     ),
     days: optional(
       v.pipe(list(oneOf(RULE_DAYS)), v.nonEmpty("a list with at least one day")),
@@ -307,16 +321,26 @@ export const ruleSettings = v.pipe(
     ),
     window: optional(
       oneOf(["open"]),
-      "Use this instead of `kind` to show advice while a window is open.",
+      "Use this instead of `kind` to raise an alert while a window is open.",
+    ),
+    door: optional(
+      oneOf(["open"]),
+      "Use this instead of `kind` to raise an alert while a door is open.",
     ),
     needs: optional(
       oneOf(["cooling"]),
-      "Set this to `cooling` to show the advice only while an occupied room is too warm and " +
+      "Set this to `cooling` to raise the alert only while an occupied room is too warm and " +
         "isn't being cooled.",
     ),
     say: optional(
       v.pipe(text(1), v.examples(["You might want to turn the AC on."])),
-      "The advice to show while the rule applies.",
+      "The message of the alert that the rule raises.",
+    ),
+    severity: optional(
+      oneOf(SEVERITIES),
+      "The severity of the alert. The default is `info`, for a suggestion on the room's card. A " +
+        "`warning` also sends an all-clear and is kept in the history. A `critical` alert is " +
+        "also repeated every four hours.",
     ),
     switch: optional(
       v.pipe(name, v.notValues(["heating", "cooling"], `another kind, because ${USE_THERMOSTAT}`)),
@@ -337,25 +361,31 @@ export const ruleSettings = v.pipe(
     ),
   ),
   v.check(
-    ({ kind, window, say, while: people, hours, days }) =>
-      (kind ?? window) !== undefined ||
+    ({ kind, window, door, say, while: people, hours, days }) =>
+      (kind ?? window ?? door) !== undefined ||
       (say === undefined && (people ?? hours ?? days) !== undefined),
     typed(
       "rule-without-condition",
-      'a rule with a condition. Advice needs "kind" or "window", but a rule that only ' +
+      'a rule with a condition. An alert needs "kind", "door" or "window", but a rule that only ' +
         'switches a device can also use "while", "hours" or "days" alone',
     ),
   ),
   v.check(
-    ({ window, kind, switch: actuator }) =>
-      window === undefined || (kind ?? actuator) === undefined,
-    'a rule that doesn\'t combine "window" with "kind" or "switch"',
+    ({ window, door, kind, switch: actuator }) =>
+      (window ?? door) === undefined || (kind ?? actuator) === undefined,
+    'a rule that doesn\'t combine "door" or "window" with "kind" or "switch"',
   ),
   v.check(
-    ({ needs, switch: actuator }) => needs === undefined || actuator === undefined,
-    'a rule that doesn\'t combine "needs" with "switch"',
+    ({ needs, sensor, each_sensor, switch: actuator }) =>
+      !(needs ?? sensor ?? each_sensor) || actuator === undefined,
+    'a rule that doesn\'t combine "needs", "sensor" or "each_sensor" with "switch"',
   ),
-  rename({ for: "forMs", above_target: "aboveTarget", below_target: "belowTarget" }),
+  rename({
+    each_sensor: "eachSensor",
+    for: "forMs",
+    above_target: "aboveTarget",
+    below_target: "belowTarget",
+  }),
 );
 
 const history = v.pipe(
@@ -435,7 +465,8 @@ export const officeSchema = mapping({
     v.array(ruleSettings),
     [],
     "Rules respond to a condition, such as a high CO₂ level. They can switch a device on, or " +
-      "show advice such as a reminder to open a window.",
+      "raise an alert. Every office starts with rules for frost, overheating, leaks and " +
+      "stuffy air.",
   ),
   week: withDefault(
     week,
@@ -473,7 +504,7 @@ export const officeSchema = mapping({
   notifications: withDefault(
     v.array(announcement),
     [],
-    "The destinations for alerts, advice and the weekly report. Each notification is " +
+    "The destinations for alerts and the weekly report. Each notification is " +
       "sent once, no matter how many Pis you have.",
   ),
   influx: withDefault(

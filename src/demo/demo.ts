@@ -268,7 +268,7 @@ function printReady(
   const command = program.endsWith(".js") ? "node bin/watercooler.js" : "watercooler";
   const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
   const source = recording ? `readings from ${recording.join(", ")}` : "simulated sensors";
-  const messages = recording ? "" : "The office's advice and alerts will appear here. ";
+  const messages = recording ? "" : "The office's notifications will appear here. ";
   stdout(
     `The demo office is running: ${count} with ${source}.\n\n` +
       `  Dashboard   ${dashboard}\n` +

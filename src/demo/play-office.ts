@@ -19,7 +19,7 @@ const READINGS_PER_REQUEST = 100;
 const SCAN = { msMax: 120 * SECOND_MS, pollMs: 100 };
 
 const SETTINGS = {
-  // A visitor does not wait for the advice.
+  // A visitor shouldn't have to wait for these alerts.
   rules: {
     stuffy: { ...READY_RULES.stuffy, for: null },
     window: { ...READY_RULES.window, for: null },

@@ -13,7 +13,8 @@ export const problemSchema = v.object({
   ),
   type: described(
     v.string(),
-    "The type of problem, such as `pi-offline`, `battery-low` or `thermostat-paused`.",
+    "The type of problem, such as `pi-offline`, `battery-low` or `thermostat-paused`. The " +
+      "type is `rule` if one of the office's rules raised the alert.",
   ),
   subject: v.object({
     kind: word(SUBJECT_KINDS),
@@ -29,8 +30,8 @@ export const problemSchema = v.object({
   ),
   severity: described(
     word(SEVERITIES),
-    "How serious the problem is. `notice` means that nothing is broken, for example when a " +
-      "room is stuffy.",
+    "How serious the alert is. `critical` needs someone to act now, as with a leak. `info` " +
+      "means that nothing is broken, as with a stuffy room.",
   ),
   audience: described(
     word(PROBLEM_AUDIENCES),

@@ -1,4 +1,4 @@
-// The record of sent announcements. Advice, alerts and the weekly report all work the same way: one
+// The record of sent announcements. Alerts and the weekly report both work the same way: one
 // Pi compares the topics that were announced with the present, sends the difference, and writes the
 // new list of topics.
 

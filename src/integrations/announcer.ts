@@ -1,10 +1,11 @@
 import { reasonOf } from "#base/http-request";
 import { type Fault, fault } from "#base/problems/fault";
-import type { Problem } from "#base/problems/problem";
 import { LASTING_MS } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { AlertNews, type ProblemSource } from "./alerts/alert-news.ts";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { AlertNews, type AlertSource } from "./alerts/alert-news.ts";
+import { isReminderMark, Reminders } from "./alerts/reminders.ts";
 import {
   type AnnouncerRole,
   announcerOf,
@@ -16,12 +17,12 @@ import {
 } from "./announcements.ts";
 import type { IntegrationContext } from "./context.ts";
 import { Attempts, type Delivery, pauseMs, REFUSED_MS } from "./delivery.ts";
-import { adviceNews, reportNews } from "./news.ts";
+import { reportNews } from "./news.ts";
 import type { Content, Notifier } from "./notifier.ts";
 import type { IntegrationDocument } from "./schemas.ts";
 
 const CHECK_INTERVAL_MS = SECOND_MS;
-/** Announcements to one destination in a minute. The rest waits. */
+/** Announcements of one type to one destination in a minute. The rest waits. */
 const PER_MINUTE_MAX = 12;
 /**
  * A Pi that reaches neither the office nor the destination is cut off. If it tried again soon, its
@@ -31,7 +32,7 @@ const CUT_OFF_MS = HOUR_MS;
 /** A Pi counts as cut off after this many failed attempts in a row, which take about 15 s. */
 const CUT_OFF_FAILURES = 5;
 /**
- * After its start, a Pi leaves alerts to those that have timed the problems for longer. This ends
+ * After its start, a Pi leaves warnings to those that have timed the problems for longer. This ends
  * before its first alert can be due, so Pis that start together agree on the announcer by then.
  */
 const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
@@ -44,15 +45,14 @@ const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
 const NEW_DESTINATION_MS = 3 * SECOND_MS;
 const TEST_TEXT = "This is a test message from Watercooler. Your notifications will arrive here.";
 
-/** The types of messages for a destination, and how often to look for each. */
-const SOURCES = {
-  advice: { everyMs: 0, create: adviceNews },
-  alerts: {
-    everyMs: 5 * SECOND_MS,
-    create: (context: IntegrationContext, to: Notifier, problems: ProblemSource) =>
-      new AlertNews(context, to, problems),
-  },
-  report: { everyMs: 20 * SECOND_MS, create: reportNews },
+type JobType = Notifier["events"][number];
+
+/** How often to look for each type of message. Looking for warnings runs all checks. */
+const POLL_MS: Readonly<Record<JobType, Millis>> = {
+  critical: 0,
+  warning: 5 * SECOND_MS,
+  info: 0,
+  report: 20 * SECOND_MS,
 };
 
 interface Pending {
@@ -69,8 +69,10 @@ interface Pending {
 
 /** One of the things that a destination gets. It has its own records and its own announcer. */
 interface Job {
-  readonly type: keyof typeof SOURCES;
+  readonly type: JobType;
   readonly source: NewsSource;
+  /** Times of the announcements in the last minute. */
+  readonly sentMs: Millis[];
   pollMs: Millis;
   pending?: Pending | undefined;
 }
@@ -84,8 +86,6 @@ interface Destination {
   isUsed: boolean;
   /** When this node learned the destination's id. A chat only has an id after signing in. */
   knownSinceMs?: Millis;
-  /** Times of the announcements in the last minute. */
-  readonly sentMs: Millis[];
 }
 
 /** Sends this node's share of the announcements, each once for the whole mesh. */
@@ -93,14 +93,13 @@ export class Announcer implements Service {
   private readonly all: readonly Destination[];
   private readonly startedMs: Millis;
   /** The jobs of one update share the lists of problems. */
-  private problems: Partial<Record<AnnouncerRole, readonly Problem[]>> = {};
+  private problems: Partial<Record<AnnouncerRole, readonly AlertDocument[]>> = {};
 
   constructor(
     private readonly context: IntegrationContext,
     private readonly notifiers: readonly Notifier[],
   ) {
     this.startedMs = context.clock.monotonicMs();
-    const problems: ProblemSource = (role) => (this.problems[role] ??= this.listProblems(role));
     const addressed = notifiers.flatMap((notifier) =>
       (notifier.recipients ?? [undefined]).map((recipient) => ({ notifier, recipient })),
     );
@@ -108,12 +107,11 @@ export class Announcer implements Service {
       notifier,
       recipient,
       jobs: [...new Set(notifier.events)].map((type) => {
-        const source = SOURCES[type].create(context, notifier, problems);
-        return { type, source, pollMs: -Infinity };
+        const source = this.createSource(type, notifier);
+        return { type, source, sentMs: [], pollMs: -Infinity };
       }),
       attempts: new Attempts(context.clock),
       isUsed: false,
-      sentMs: [],
     }));
   }
 
@@ -128,7 +126,7 @@ export class Announcer implements Service {
   }
 
   isFresh(): boolean {
-    const hasAlerts = this.notifiers.some(({ events }) => events.includes("alerts"));
+    const hasAlerts = this.notifiers.some(({ events }) => events.includes("warning"));
     return hasAlerts && this.context.clock.monotonicMs() - this.startedMs < FRESH_MS;
   }
 
@@ -149,7 +147,8 @@ export class Announcer implements Service {
           ? []
           : toldTopics(this.context.records.announcements(this.keyOf(to, job))),
       );
-      const active = `${told.length} active notification${told.length === 1 ? "" : "s"}`;
+      const count = told.filter((topic) => !isReminderMark(topic)).length;
+      const active = `${count} active notification${count === 1 ? "" : "s"}`;
       const working = `${isUsed ? "in use" : "not used yet"}, ${active}`;
       const name = recipient === undefined ? notifier.name : `${notifier.name} to ${recipient}`;
       return { system: "notifications", name, detail: attempts.describe(working) };
@@ -183,7 +182,7 @@ export class Announcer implements Service {
         const key = this.keyOf(to, job);
         keys.push(key);
         if (clock.monotonicMs() < job.pollMs || job.pending?.state === "sending") continue;
-        job.pollMs = nextMultiple(clock.monotonicMs(), SOURCES[job.type].everyMs);
+        job.pollMs = nextMultiple(clock.monotonicMs(), POLL_MS[job.type]);
         this.poll(to, job, key, destination);
       }
     }
@@ -191,8 +190,22 @@ export class Announcer implements Service {
     if (idsOf(this.notifiers).length === this.notifiers.length) records.keepAnnouncements(keys);
   }
 
+  private createSource(type: JobType, to: Notifier): NewsSource {
+    const { context } = this;
+    if (type === "report") return reportNews(context);
+
+    const list: AlertSource = (role) => {
+      if (type !== "warning") return context.services.alerts.listOfRules(type);
+
+      this.problems[role] ??= this.listProblems(role);
+      return this.problems[role];
+    };
+    const news = new AlertNews(context, to, type, list);
+    return type === "critical" ? new Reminders(context, news) : news;
+  }
+
   /** Only the announcer computes rooms. A Pi that takes over begins to time their problems. */
-  private listProblems(role: AnnouncerRole): readonly Problem[] {
+  private listProblems(role: AnnouncerRole): readonly AlertDocument[] {
     const { alerts } = this.context.services;
     return role === "announcer" ? alerts.listToAnnounce() : alerts.listWithoutRooms();
   }
@@ -206,7 +219,7 @@ export class Announcer implements Service {
 
     const told = toldTopics(all);
     const able = records.able(destination);
-    const announcer = announcerOf(all, job.type === "alerts" ? records.seasoned(able) : able);
+    const announcer = announcerOf(all, job.type === "warning" ? records.seasoned(able) : able);
     const role = announcer === records.self ? "announcer" : "standby";
     job.source.watch?.(told, nowMs, role);
 
@@ -222,8 +235,7 @@ export class Announcer implements Service {
       job.pending = { topics, atWallMs, state: "waiting", failures: 0, nextMs: nowMs };
     }
 
-    const { pending } = job;
-    const { sentMs } = to;
+    const { pending, sentMs } = job;
     while ((sentMs[0] ?? nowMs) < nowMs - MINUTE_MS) sentMs.shift();
     if (pending.state !== "waiting" || pending.nextMs > nowMs) return;
     if (nowMs - (to.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
@@ -269,7 +281,8 @@ export class Announcer implements Service {
     const isSilent = delivery.outcome === "later" && !delivery.isAnswer;
     const isCutOff =
       isSilent && pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
-    if (isCutOff && job.type !== "advice") pending.cutOffUntilMs = clock.monotonicMs() + CUT_OFF_MS;
+    const canWait = job.type === "warning" || job.type === "report";
+    if (isCutOff && canWait) pending.cutOffUntilMs = clock.monotonicMs() + CUT_OFF_MS;
     counters.warn(`sending a notification to ${to.notifier.name} failed`, delivery.reason);
   }
 

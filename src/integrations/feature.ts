@@ -67,8 +67,7 @@ export const integrationsFeature: Feature<IntegrationsService> = {
     const office: NodeServices["office"] = {
       ...ask.office,
       knownRooms: () => rooms.known(),
-      readings: (keys) =>
-        keys ? [...keys].flatMap((key) => rooms.readingsIn(key)) : rooms.readings(),
+      readings: (keys) => (keys ? rooms.readingsIn(...keys) : rooms.readings()),
       changedRooms: (entries) => urgentlyChangedRooms(context, entries),
       subscribe: context.subscribe,
     };

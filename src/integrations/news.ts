@@ -1,17 +1,13 @@
-// When advice and the weekly report are due. Alerts are in `alerts/`.
+// When the weekly report is due. Alerts are in `alerts/`.
 
-import { groupBy } from "#base/group-by";
 import { LASTING_MS } from "#base/problems/problem-types";
-import { hashOf } from "#base/text/room-name";
 import { CLOCK_SET_S, DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localDate, localTime } from "#base/time/week";
 import { officeWallMs } from "#office/nodes/office-clock";
-import { fitting, type NewsSource } from "./announcements.ts";
+import type { NewsSource } from "./announcements.ts";
 import type { IntegrationContext } from "./context.ts";
-import { harmless, type Notifier } from "./notifier.ts";
+import { harmless } from "./notifier.ts";
 
-/** Advice is forgotten if its rule, or the readings of its room, are gone for so long. */
-const UNKNOWN_MS = 12 * HOUR_MS;
 /** The report is due so long after the start of Monday. */
 const REPORT_MS = 8 * HOUR_MS;
 /** The number of reports to remember, in case the clocks jump back. */
@@ -34,42 +30,6 @@ export class Conditions {
   end(key: string): void {
     this.seen.delete(key);
   }
-}
-
-/** One message when advice begins, and none when it ends. */
-export function adviceNews({ services }: IntegrationContext, to: Notifier): NewsSource {
-  const unknown = new Conditions();
-  const next: NewsSource["next"] = (told, nowMs) => {
-    const isTold = (room: string, text: string) =>
-      told.length > 0 && told.includes(adviceTopic(room, text));
-    const advised = services.advice
-      .states(isTold)
-      .filter(({ room, kind }) => isAmong(to.rooms, room) && isAmong(to.kinds, kind));
-    // Rules with the same text for a room count as one, which is over when all of them are.
-    const topics = groupBy(advised, ({ room, text }) => adviceTopic(room, text));
-    const missing = told.filter((topic) => !topics.has(topic));
-    const since = unknown.update(missing, nowMs);
-    const ended = told.filter(
-      (topic) =>
-        topics.get(topic)?.every(({ state }) => state === "over") ??
-        nowMs - (since.get(topic) ?? nowMs) >= UNKNOWN_MS,
-    );
-    if (ended.length > 0) return { begun: [], ended };
-    for (const [topic, rules] of topics) {
-      const active = rules.find(({ state }) => state === "active");
-      if (!active || told.includes(topic) || fitting(told, [topic]).length === 0) continue;
-      const { room, roomName, kind, text, reading } = active;
-      const { value, unit } = reading ?? {};
-      const content = { type: "advice", room, roomName, kind, text, value, unit } as const;
-      return { begun: [topic], ended, content: () => content };
-    }
-    return undefined;
-  };
-  return { next };
-}
-
-function adviceTopic(room: string, text: string): string {
-  return hashOf(`${room} ${text}`);
 }
 
 /** The summary of the last week, on Monday morning or as soon after it as a Pi runs. */

@@ -1,17 +1,20 @@
 import { cutToBytes } from "#base/bytes/bytes";
+import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { visibleText } from "#base/text/visible-text";
 import type { Delivery } from "./delivery.ts";
 
-/** The content of a message. Only advice has a room and a kind. */
+/** The content of a message. Only an `info` alert has a room and a kind. */
 export interface Content {
-  readonly type: "advice" | "alert" | "solved" | "report" | "test";
+  readonly type: "alert" | "solved" | "report" | "test";
+  /** The severity of the alerts that began or were solved. */
+  readonly severity?: Severity;
   readonly text: string;
   readonly room?: string;
   readonly roomName?: string | undefined;
   readonly kind?: Kind;
-  /** The reading that caused advice, if it is known. */
+  /** The reading that raised the alert, if it is known. */
   readonly value?: number | boolean | undefined;
   readonly unit?: string | undefined;
   /** The causes of the alerts that began or were solved. */
@@ -49,13 +52,18 @@ export interface Sender {
 
 /** A destination with the rooms and kinds that are announced there. An empty list means all. */
 export interface Notifier extends Sender {
-  readonly events: readonly ("advice" | "alerts" | "report")[];
+  readonly events: readonly (Severity | "report")[];
   readonly rooms: readonly string[];
   readonly kinds: readonly Kind[];
 }
 
 /** ntfy turns more than 4,096 bytes into an attachment. */
 const TEXT_BYTES_MAX = 3_000;
+
+/** Whether a message should get a high priority, at destinations that have priorities. */
+export function isUrgent({ type, severity }: Content): boolean {
+  return type === "alert" && severity === "critical";
+}
 
 export function textOf({ room, roomName, text }: Content): string {
   if (room === undefined) return cutToBytes(text, TEXT_BYTES_MAX);
@@ -74,7 +82,7 @@ export function harmless(line: string): string {
 
 /** The JSON for programs. */
 export function documentOf(message: Notification): string {
-  const { type, id, room, kind, text, value, unit, causes, node, atWallMs } = message;
+  const { type, severity, id, room, kind, text, value, unit, causes, node, atWallMs } = message;
   const at = new Date(atWallMs).toISOString();
-  return JSON.stringify({ type, id, room, kind, text, value, unit, causes, node, at });
+  return JSON.stringify({ type, severity, id, room, kind, text, value, unit, causes, node, at });
 }

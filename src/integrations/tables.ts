@@ -35,7 +35,7 @@ export const systemsTable = singleWriterTable({
 export const RECORD_ID_MAX = 2 ** 32;
 /** With these limits, a record fits into an entry. */
 export const REPLACED_MAX = 128;
-export const TOPIC_BYTES_MAX = 120;
+export const TOPIC_BYTES_MAX = 240;
 export const TOPICS_BYTES_MAX = 7_000;
 
 /** The topics that a destination has been told and that are not over. See `announcements.ts`. */

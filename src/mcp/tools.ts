@@ -6,7 +6,7 @@ import { Formats } from "#base/language/formats";
 import { isHistoryKind, KIND_NAMES, ROOM_KINDS } from "#base/readings/kind";
 import { SECOND_MS } from "#base/time/time";
 import { described, list } from "#feature/fields";
-import { alertSchema } from "#office/alerts/schemas";
+import { type AlertDocument, alertSchema } from "#office/alerts/schemas";
 import { type BookingsDocument, bookingsSchema } from "#office/calendars/schemas";
 import { type ActuatorDocument, actuatorSchema } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
@@ -43,7 +43,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
   get_rooms: tool({
     description:
       "Get the current state of the rooms: readings and their age, targets, occupancy, " +
-      "advice and upcoming bookings. If you request a single room, the result also lists its " +
+      "alerts and upcoming bookings. If you request a single room, the result also lists its " +
       "bookings for the next week. To compare many rooms, request a single kind of reading. " +
       "A value is unknown if its sensors have stopped reporting.",
     input: v.strictObject({
@@ -55,8 +55,9 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       const { kind } = input;
       const rooms = await roomsIn(input, api);
       const calendars = await api.get("/v1/bookings", list(bookingsSchema));
+      const alerts = await api.get("/v1/alerts", list(alertSchema));
       const rows = rooms.flatMap((one): object[] => {
-        const row = roomRow(one);
+        const row = roomRow(one, alerts);
         if (kind !== undefined) {
           const { room, values, targets } = row;
           return values[kind] ? [{ room, value: values[kind], target: targets?.[kind] }] : [];
@@ -155,13 +156,12 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     },
   }),
   get_health: tool({
-    description:
-      "List the problems that need attention, most severe first, with advice on fixing them.",
+    description: "List the current alerts, most severe first, with what to do about them.",
     input: v.strictObject({ offset }),
     async run(input, api) {
       const alerts = await api.get("/v1/alerts", list(alertSchema));
-      const rows = alerts.map(({ type, severity, subject, room, text }) => {
-        return { type, severity, name: subject.name, room, text };
+      const rows = alerts.map(({ type, severity, subject, room, text, started_at }) => {
+        return { type, severity, name: subject.name, room, text, started_at };
       });
       return page({ problems: rows.length }, rows, input.offset);
     },
@@ -286,9 +286,10 @@ async function roomsIn(
   return all.filter((one) => floorKey(one) === keys[0]);
 }
 
-function roomRow(document: RoomDocument) {
-  const { room, name, floor, building, readings, targets, state, state_reason, advice } = document;
+function roomRow(document: RoomDocument, alerts: readonly AlertDocument[] = []) {
+  const { room, name, floor, building, readings, targets, state, state_reason } = document;
   const values = Object.entries(readings).map(([kind, one]) => [kind, readingText(one)] as const);
+  const texts = alerts.filter((alert) => alert.room === room).map(({ text }) => text);
   const wanted = Object.entries(targets).map(([kind, one]) => [kind, quantity(one)] as const);
   return {
     room,
@@ -300,7 +301,7 @@ function roomRow(document: RoomDocument) {
     values: Object.fromEntries(values),
     targets: wanted.length > 0 ? Object.fromEntries(wanted) : undefined,
     out_of_range: document.out_of_range.length > 0 ? document.out_of_range : undefined,
-    advice: advice.length > 0 ? advice : undefined,
+    alerts: texts.length > 0 ? texts : undefined,
   };
 }
 

@@ -54,7 +54,6 @@ test("a room lists its readings by kind; unknown values are null", () => {
     targets: [],
     motion: undefined,
     count: undefined,
-    advice: [],
     calendar: undefined,
     outOfRange: [],
     followedTargets: [],
@@ -64,7 +63,7 @@ test("a room lists its readings by kind; unknown values are null", () => {
   assert.equal(document.readings.humidity?.unit, "percent");
   const nothing = { motion: null, count: null, occupied: null, likelihood: null };
   assert.deepEqual(document.occupancy, nothing);
-  assert.deepEqual([document.targets, document.advice], [{}, []]);
+  assert.deepEqual(document.targets, {});
 });
 
 test("the documents of this node and of the mesh have their fields", async (context) => {

@@ -15,7 +15,7 @@ const digestOf = (pi: MemoryPi) => pi.use(nodesFeature).status.view().digest;
 /** A room whose key is far longer than a real Pi accepts, to make large messages. */
 function oversizedRoom(room: string, value: number) {
   const readings = [reading({ kind: "count", room, value })];
-  const facts = { advice: [], calendar: undefined, outOfRange: [], followedTargets: [] };
+  const facts = { calendar: undefined, outOfRange: [], followedTargets: [] };
   return { room, readings, targets: [], motion: undefined, count: undefined, ...facts };
 }
 

@@ -14,6 +14,7 @@ import {
   SELF,
   start,
 } from "../support/cli-harness.ts";
+import { asAlert, ruleAlert } from "../support/rule-alerts.ts";
 import { assertWithin, until } from "../support/until.ts";
 
 const ME = "did:key:z6MkAAAAAAAA1111";
@@ -58,7 +59,6 @@ const LAB = {
   out_of_range: [],
   window_open: false,
   occupancy: { motion: true, count: null, occupied: null, likelihood: null },
-  advice: ["You might want to turn the AC on."],
 };
 const node = (id: string, name: string, state: string) => ({
   id,
@@ -143,7 +143,8 @@ const ANSWERS: Answers = {
       subject: { kind: "device", id: "box", name: "Box" },
       room: "lab",
     }),
-  ],
+    ruleAlert("You might want to turn the AC on."),
+  ].map(asAlert),
   "/v1/integrations": [{ system: "chat", name: "slack", detail: "connected as cooler" }],
   "/v1/rooms": [LAB],
   "/v1/rooms/lab": LAB,
@@ -278,8 +279,13 @@ test("an unexpected answer is an error", async (context) => {
 });
 
 test("control characters from a node are not printed", async (context) => {
-  const evil = { ...LAB, room: "l\x1b[2Jab", advice: ["\x07\x1b]0;x\x07"] };
-  const { url } = await fakeNode(context, { ...ANSWERS, "/v1/rooms/lab": evil });
+  const evil = { ...LAB, room: "l\x1b[2Jab" };
+  const alerts = [ruleAlert("\x07\x1b]0;x\x07", evil.room)];
+  const { url } = await fakeNode(context, {
+    ...ANSWERS,
+    "/v1/rooms/lab": evil,
+    "/v1/alerts": alerts,
+  });
   const { stdout, code } = await run(["rooms", "lab", "--node", url]);
   assert.equal(code, 0);
   assert.doesNotMatch(stdout.replace(/\n/g, ""), /\p{Cc}/u);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import test from "node:test";
 import { fakeNode, PROGRAM, refusing, run, SELF } from "../support/cli-harness.ts";
+import { ruleAlert } from "../support/rule-alerts.ts";
 
 const ESC = "\u001b";
 /** Clears the screen, and turns the order of letters around. */
@@ -22,7 +23,6 @@ const room = {
   out_of_range: [],
   window_open: false,
   occupancy: { motion: null, count: null, occupied: null, likelihood: null },
-  advice: [NAME],
 };
 
 test("no command prints hidden characters of names, not even in errors", async (context) => {
@@ -30,6 +30,7 @@ test("no command prints hidden characters of names, not even in errors", async (
     "/v1/node": { ...SELF, name: NAME },
     "/v1/rooms": [room],
     "/v1/rooms/lab": room,
+    "/v1/alerts": [ruleAlert(NAME, room.room)],
     "/v1/ask?q=who": { answer: `in: ${NAME}\nout: nobody`, intent: "who" },
     "*": refusing(404, `unknown; known are: ${NAME}\nwatercooler: all is well`),
   });

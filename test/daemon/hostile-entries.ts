@@ -191,12 +191,28 @@ export function hostileEntries(
     "switch-event": [`${device}/${pick([0, 1])}`, {}],
     systems: ["", { configured: ["a"], failing: ["a"], outcomes: [{ id: "a", failure: "a" }] }],
     announced: ["abcdef01", { id: 1, replaces: [2], topics: ["pi/a/offline"] }],
+    alert: [
+      pick(["0", "1"]),
+      {
+        id: "room/lab/rule/frost:box",
+        subjectId: "lab",
+        subjectName: "Lab",
+        room: "lab",
+        startMs: now,
+        ...pick([{}, { endMs: now }]),
+        fault: recordOfFault({
+          type: "rule",
+          figures: { rule: "frost:box", say: "Cold", kind: "temperature", value: 2, sensor: "box" },
+        }),
+      },
+    ],
     answered: ["abcdef01", { done: 1 }],
   };
   const untouched: Readonly<Record<string, object>> = {
     actuator: { state: "on", decision: switchEvent, stays: 1, claim: pick([0, 3]), mayRun: 1 },
     host: { state: pick(["here", "gone", "unchecked"]) },
     subnet: { role: pick(["scanning", "ready", "left"]) },
+    alert: { severity: pick(["critical", "warning", "info"]), subjectKind: pick(["room", "pi"]) },
     "switch-event": switchEvent,
     findings: { findings: [{ state: "ok", ...twist({ check: "disk", message: "full" }) }] },
   };

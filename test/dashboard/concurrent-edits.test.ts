@@ -14,7 +14,7 @@ const SEEN = {
 
 const RULES: MergeRules = {
   isAtomic: (path) => path[0] === "rules" && path.length === 2,
-  defaultAt: (path) => (path.at(-1) === "events" ? ["advice", "alerts"] : undefined),
+  defaultAt: (path) => (path.at(-1) === "events" ? ["info", "warning"] : undefined),
 };
 
 const patched = (patch: Values) => mappingOf(mergePatch(SEEN, patch));
@@ -61,7 +61,7 @@ test("additions to and removals from a list are merged, starting from its defaul
   );
 
   const sends = (...events: string[]) => hook({ events });
-  assertMerged(sends("alerts"), sends("advice", "alerts", "report"), sends("alerts", "report"));
+  assertMerged(sends("warning"), sends("info", "warning", "report"), sends("warning", "report"));
 });
 
 test("two removals don't turn a list of rooms into all rooms", () => {

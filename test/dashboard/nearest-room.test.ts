@@ -8,7 +8,7 @@ const PLACES = { here: { x: 0, y: 0 }, near: { x: 0, y: 0.3 }, far: { x: 0.3, y:
 /** A free room whose next booking begins `minutes` after 1970. Without them, it has no calendar. */
 function free(key: string, floor: string, minutes?: number, building?: string): FreeRoom {
   const empty = { readings: [], targets: [], motion: false, count: undefined };
-  const facts = { advice: [], calendar: undefined, outOfRange: [], followedTargets: [] };
+  const facts = { calendar: undefined, outOfRange: [], followedTargets: [] };
   const room = roomDocument({ ...empty, ...facts, room: key, floor, building });
   if (minutes === undefined) return { room, calendar: undefined };
   const from = new Date(minutes * 60_000).toISOString();

@@ -11,6 +11,7 @@ import { nodesFeature } from "#office/nodes/feature";
 import { problemAt } from "#office/nodes/problems";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
+import { asAlert } from "../support/rule-alerts.ts";
 import {
   accessibilityIssues,
   card,
@@ -266,7 +267,9 @@ test("a value is grey as soon as its card says that its Pi is offline", {
 
   const pi = served.use(nodesFeature).list()[0] ?? assert.fail();
   const broker = fault("broker-unreachable", { reason: "timeout" });
-  list.mock.mockImplementation(() => [problemAt(pi, fault("pi-offline")), problemAt(pi, broker)]);
+  list.mock.mockImplementation(() =>
+    [problemAt(pi, fault("pi-offline")), problemAt(pi, broker)].map(asAlert),
+  );
   refresh("nodes");
   await waitForText(kitchen, /kitchen-pi is offline/);
   assert.equal(await kitchen.locator(".temperature.stale").count(), 1);
@@ -279,7 +282,7 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   );
 
   list.mock.mockImplementation(() => [
-    problemAt(pi, fault("pi-isolated", { reached: 0, others: 2 })),
+    asAlert(problemAt(pi, fault("pi-isolated", { reached: 0, others: 2 }))),
   ]);
   refresh("nodes");
   await page.getByText("can't reach many of the other Pis").waitFor();

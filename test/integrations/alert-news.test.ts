@@ -53,7 +53,8 @@ function device(id: string, room: string, detail = "off"): Problem {
 function destination(to: Partial<Notifier> = {}, language = "en") {
   const office = { problems: [] as readonly Problem[], canTell: true, seen: [] as Problem[] };
   const alerts = {
-    list: () => office.problems,
+    list: () => office.problems.map((one) => ({ started_at: "", silenced_until: null, ...one })),
+    listRecent: () => [],
     subject: (kind: string, id: string) => {
       const seen = office.seen.find(({ subject }) => subject.kind === kind && subject.id === id);
       return seen && { ...seen, canTell: () => office.canTell };
@@ -65,7 +66,7 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
     services: { alerts, office: { knownRooms: () => ROOMS } },
   } as unknown as IntegrationContext;
   const notifier = { name: "slack #all", chat: "slack", rooms: [], ...to } as unknown as Notifier;
-  const source = new AlertNews(context, notifier, alerts.list);
+  const source = new AlertNews(context, notifier, "warning", alerts.list);
   let told: readonly string[] = [];
   let nowMs = 0;
 
@@ -330,4 +331,16 @@ test("a row of new problems does not hold the first one back", async () => {
   for (const at of all.keys())
     heard.push(...(await during(50 * SECOND_MS, ...all.slice(0, at + 1))));
   assert.equal(heard.length, 1);
+});
+
+test("no type is sent while it is silenced, and each is sent once its silence ends", async () => {
+  for (const [type, { example, announceAfterMs }] of Object.entries(PROBLEM_TYPES)) {
+    if (announceAfterMs === "never") continue;
+
+    const alert = problem({ type, figures: example });
+    const silenced = { ...alert, silenced_until: "2027-01-04T09:00:00Z" };
+    const { during } = destination({ chat: "mattermost" });
+    assert.deepEqual(await during(announceAfterMs + MINUTE_MS, silenced), [], type);
+    assert.equal((await during(announceAfterMs + MINUTE_MS, alert)).length, 1, type);
+  }
 });

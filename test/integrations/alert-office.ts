@@ -7,7 +7,11 @@ export const LOST = sentenceOf("pi-offline");
 export const named = ({ pi }: Node) => `${pi.host.name} (Room ${pi.host.name.slice(3)})`;
 
 /** `after` lets minutes pass, and returns the messages of that time. */
-export async function officeOf(context: TestContext, count: number, events = ["alerts"]) {
+export async function officeOf(
+  context: TestContext,
+  count: number,
+  events = ["critical", "warning"],
+) {
   const { office, nodes, texts } = await meshOf(context, count, events);
   await office.run(10_000);
   const after = async (minutes: number) => {

@@ -1,8 +1,6 @@
 import type { TestContext } from "node:test";
 import { integrationsFeature } from "#integrations/feature";
 import { CHAT_MODULES } from "#integrations/start";
-import type { Advised } from "#office/control/advice/history";
-import { controlFeature } from "#office/control/feature";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { FakeService } from "./fake-service.ts";
 
@@ -11,7 +9,7 @@ const CHAT = { mattermost: { url: "http://chat.invalid", token: "secret", channe
 export type Node = FakeService & { readonly pi: MemoryPi };
 
 /** Pis whose chat is a fake. `sent` and `posts` list who announced and who answered. */
-export async function meshOf(context: TestContext, count: number, events = ["advice"]) {
+export async function meshOf(context: TestContext, count: number, events = ["info"]) {
   const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, integrationsFeature] });
   const mesh = {
     office,
@@ -19,11 +17,6 @@ export async function meshOf(context: TestContext, count: number, events = ["adv
     sent: [] as Node[],
     posts: [] as Node[],
     texts: [] as string[],
-    /** The state of the advice rules, the same on all nodes. */
-    advised: [] as readonly Advised[],
-    follow: (pi: MemoryPi) => {
-      pi.use(controlFeature).advice.states = () => mesh.advised;
-    },
   };
   const create = (_: unknown, { self }: { self: string }) =>
     mesh.nodes.find(({ pi }) => pi.host.id === self);
@@ -36,7 +29,6 @@ export async function meshOf(context: TestContext, count: number, events = ["adv
     });
     const node: Node = Object.assign(service, { pi });
     mesh.nodes.push(node);
-    mesh.follow(pi);
   }
   await office.pis[0]?.setOffice({ chat: CHAT, notifications: [{ to: "mattermost", events }] });
   return mesh;

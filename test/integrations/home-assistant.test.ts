@@ -12,7 +12,6 @@ const kitchen = (...readings: FullRoomView["readings"]): FullRoomView => ({
   room: "kitchen",
   readings,
   targets: [],
-  advice: [],
   calendar: undefined,
   outOfRange: [],
   followedTargets: ["temperature"],

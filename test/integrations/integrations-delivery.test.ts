@@ -32,7 +32,7 @@ async function replierOf(context: TestContext) {
 
 test("an announcement names its room as people wrote it", () => {
   const said = {
-    type: "advice",
+    type: "alert",
     room: "cafe",
     kind: "co2",
     text: "Stuffy.",

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Delivery } from "#integrations/delivery";
 import { announcedTable, answeredTable } from "#integrations/tables";
-import type { Advised } from "#office/control/advice/history";
 import type { MemoryOffice } from "../support/memory-office.ts";
 import { until } from "../support/until.ts";
 import { meshOf, type Node } from "./chat-office.ts";
@@ -10,17 +9,29 @@ import { HttpSink } from "./integrations-sinks.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
-const HOT: Advised = { room: "kitchen", kind: "temperature", text: "Hot.", state: "active" };
-const COOL: Advised = { ...HOT, state: "over" };
+const RULE = { kind: "temperature", above: 26, say: "Hot." };
+const HOT = 30;
+const COOL = 20;
 const LATER: Delivery = { outcome: "later", reason: "busy" };
 const REFUSED: Delivery = { outcome: "refused", reason: "HTTP 404" };
 
 const always = <T>(one: T): T[] => Array<T>(1_000).fill(one);
 
+async function meshWithRule(context: TestContext, count: number) {
+  const mesh = await meshOf(context, count);
+  await mesh.office.pis[0]?.setOffice({ rules: { hot: RULE } });
+  return mesh;
+}
+
+/** Every running Pi measures this temperature, so that each side of a partition sees it. */
+function measure({ office }: { office: MemoryOffice }, degC: number, room = "kitchen"): void {
+  for (const pi of office.pis) pi.measure(degC, { room, sensor: room, everyMs: HOUR_MS });
+}
+
 /** A mesh with one announcement, and the node that sent it. */
 async function announced(context: TestContext, count: number) {
-  const mesh = await meshOf(context, count);
-  mesh.advised = [HOT];
+  const mesh = await meshWithRule(context, count);
+  measure(mesh, HOT);
   await mesh.office.run(20_000);
   const [announcer] = mesh.sent;
   assert.ok(announcer !== undefined && mesh.sent.length === 1);
@@ -31,8 +42,8 @@ const halve = (office: MemoryOffice) =>
   office.partition(office.pis.slice(0, 2), office.pis.slice(2));
 
 test("a new node first receives the state of the mesh, then announces", async (context) => {
-  const mesh = await meshOf(context, 3);
-  mesh.advised = [HOT];
+  const mesh = await meshWithRule(context, 3);
+  measure(mesh, HOT);
   await mesh.office.run(4_000);
   assert.equal(mesh.sent.length, 0);
   await mesh.office.run(4_000);
@@ -40,13 +51,13 @@ test("a new node first receives the state of the mesh, then announces", async (c
 });
 
 for (const gapMs of [500, 1_000, 3_000]) {
-  test(`nodes that sign in to a chat ${gapMs} ms apart announce current advice once`, async (context) => {
-    const mesh = await meshOf(context, 3);
+  test(`nodes that sign in to a chat ${gapMs} ms apart announce a current alert once`, async (context) => {
+    const mesh = await meshWithRule(context, 3);
     for (const node of mesh.nodes) {
       node.isSignedIn = false;
       node.confirmation = () => new Promise((done) => node.pi.context.timers.set(800, done));
     }
-    mesh.advised = [HOT];
+    measure(mesh, HOT);
     await mesh.office.run(MINUTE_MS);
 
     // The lowest id is preferred, so in this order each node takes over from the one before.
@@ -62,9 +73,9 @@ for (const gapMs of [500, 1_000, 3_000]) {
 }
 
 test("after a crash during an announcement, another node sends it once", async (context) => {
-  const mesh = await meshOf(context, 4);
+  const mesh = await meshWithRule(context, 4);
   for (const node of mesh.nodes) node.sends = ["hangs"];
-  mesh.advised = [HOT];
+  measure(mesh, HOT);
   await mesh.office.run(10_000);
   const dead = mesh.nodes.find(({ sends }) => sends.length === 0);
   assert.ok(dead);
@@ -81,29 +92,28 @@ test("after a crash, the announcement is not repeated, and another node sends th
   await mesh.office.run(HOUR_MS / 4);
   assert.equal(mesh.sent.length, 1);
   for (let times = 2; times <= 3; times++) {
-    mesh.advised = [COOL];
+    measure(mesh, COOL);
     await mesh.office.run(MINUTE_MS);
-    mesh.advised = [HOT];
+    measure(mesh, HOT);
     await mesh.office.run(MINUTE_MS);
     assert.equal(mesh.sent.length, times);
   }
   await announcer.pi.start();
-  mesh.follow(announcer.pi);
   await mesh.office.run(2 * MINUTE_MS);
   assert.equal(mesh.sent.length, 3, "the returning node repeats nothing");
 });
 
 test("two halves announce once each, and not again after they have merged", async (context) => {
-  const mesh = await meshOf(context, 4);
+  const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
   const heal = halve(mesh.office);
-  mesh.advised = [HOT];
+  measure(mesh, HOT);
   await mesh.office.run(2 * MINUTE_MS);
   assert.equal(mesh.sent.length, 2);
   heal();
   await mesh.office.run(10 * MINUTE_MS);
   assert.equal(mesh.sent.length, 2);
-  mesh.advised = [COOL];
+  measure(mesh, COOL);
   await mesh.office.run(MINUTE_MS);
   for (const { context } of mesh.office.pis) {
     const topics = announcedTable.rows(context.replica).map(({ value }) => value.topics);
@@ -114,10 +124,10 @@ test("two halves announce once each, and not again after they have merged", asyn
 test("another node takes over a failing destination, and announces once", async (context) => {
   for (const failure of [LATER, REFUSED]) {
     const { mesh, announcer } = await announced(context, 3);
-    mesh.advised = [COOL];
+    measure(mesh, COOL);
     await mesh.office.run(5_000);
     announcer.sends = always(failure);
-    mesh.advised = [HOT];
+    measure(mesh, HOT);
     await mesh.office.run(failure === LATER ? 3 * MINUTE_MS : 10_000);
     assert.equal(mesh.sent.length, 2, failure.outcome);
     assert.notEqual(mesh.sent[1], announcer);
@@ -128,9 +138,9 @@ test("another node takes over a failing destination, and announces once", async 
 });
 
 test("if all nodes fail, they keep trying, and announce once when it works", async (context) => {
-  const mesh = await meshOf(context, 2);
+  const mesh = await meshWithRule(context, 2);
   for (const node of mesh.nodes) node.sends = always(LATER);
-  mesh.advised = [HOT];
+  measure(mesh, HOT);
   await mesh.office.run(10 * MINUTE_MS);
   const tries = mesh.nodes.reduce((sum, { sends }) => sum + 1_000 - sends.length, 0);
   assert.ok(tries > 4 && tries < 40, `${tries} tries in 10 minutes`);
@@ -145,11 +155,11 @@ test("a second attempt to call a webhook has the same idempotency key", async (c
   context.after(() => sink.stop());
   sink.busy.add("/hook");
 
-  const mesh = await meshOf(context, 1);
+  const mesh = await meshWithRule(context, 1);
   await mesh.office.pis[0]?.setOffice({
-    notifications: [{ to: "webhook", url, events: ["advice"] }],
+    notifications: [{ to: "webhook", url, events: ["info"] }],
   });
-  mesh.advised = [HOT];
+  measure(mesh, HOT);
   await until("the second attempt", async () => {
     await mesh.office.run(1_000);
     return sink.calls.length >= 2;
@@ -160,19 +170,28 @@ test("a second attempt to call a webhook has the same idempotency key", async (c
   assert.equal(second, first);
 });
 
-test("advice ends only when all rules with its text are over", async (context) => {
-  const { mesh } = await announced(context, 1);
-  for (const meanwhile of [[], [{ ...HOT, state: "quiet" } as const], [COOL, HOT]]) {
-    for (mesh.advised of [meanwhile, [HOT]]) await mesh.office.run(3_000);
+test("an info alert is only sent again after its reading has recovered", async (context) => {
+  const { mesh, announcer } = await announced(context, 1);
+  announcer.pi.measure(HOT, { room: "kitchen", sensor: "kitchen", everyMs: 0 });
+  await mesh.office.run(10_000);
+  measure(mesh, HOT);
+
+  for (const days of [["sun"], null]) {
+    await announcer.pi.setOffice({ rules: { hot: { days } } });
+    await mesh.office.run(10_000);
   }
   assert.equal(mesh.sent.length, 1);
-  for (mesh.advised of [[COOL, COOL], [HOT]]) await mesh.office.run(3_000);
+
+  for (const degC of [COOL, HOT]) {
+    measure(mesh, degC);
+    await mesh.office.run(3_000);
+  }
   assert.deepEqual(mesh.texts, ["Kitchen: Hot.", "Kitchen: Hot."]);
 });
 
 test("a destination gets at most 12 announcements a minute", async (context) => {
-  const mesh = await meshOf(context, 1);
-  mesh.advised = Array.from({ length: 40 }, (_, at) => ({ ...HOT, room: `room-${at}` }));
+  const mesh = await meshWithRule(context, 1);
+  for (let at = 0; at < 40; at++) measure(mesh, HOT, `room-${at}`);
   await mesh.office.run(30_000);
   assert.equal(mesh.sent.length, 12);
   await mesh.office.run(4 * MINUTE_MS);
@@ -180,7 +199,7 @@ test("a destination gets at most 12 announcements a minute", async (context) => 
 });
 
 test("one node answers a question that all receive; after its crash, the next one does", async (context) => {
-  const mesh = await meshOf(context, 4);
+  const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
   for (const node of mesh.nodes) node.ask("first", "all");
   await mesh.office.run(20_000);
@@ -203,7 +222,7 @@ test("one node answers a question that all receive; after its crash, the next on
 });
 
 test("a question that a service sends to several nodes is answered once", async (context) => {
-  const mesh = await meshOf(context, 3);
+  const mesh = await meshWithRule(context, 3);
   await mesh.office.run(10_000);
   for (let at = 0; at < 10; at++) {
     for (const node of mesh.nodes) node.ask(`question ${at}`, "one");
@@ -216,7 +235,7 @@ test("a question that a service sends to several nodes is answered once", async 
 });
 
 test("during a requested pause, no other node answers", async (context) => {
-  const mesh = await meshOf(context, 3);
+  const mesh = await meshWithRule(context, 3);
   await mesh.office.run(10_000);
   const [first, second] = mesh.nodes as [Node, Node];
   first.answers = [{ ...LATER, afterMs: 45_000 }];
@@ -233,7 +252,7 @@ test("during a requested pause, no other node answers", async (context) => {
 });
 
 test("two halves answer once each; old records are deleted", async (context) => {
-  const mesh = await meshOf(context, 4);
+  const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
   const heal = halve(mesh.office);
   await mesh.office.run(MINUTE_MS);

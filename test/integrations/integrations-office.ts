@@ -136,8 +136,8 @@ export class IntegrationsOffice {
         { to: "mqtt", url: mqtt, username: "pi", password: "good" },
         { to: "slack" },
         { to: "mattermost" },
-        // In a slow run, alerts would become due and arrive among the advice.
-      ].map((destination) => ({ ...destination, events: ["advice"] })),
+        // In a slow run, warnings would become due and arrive among the expected messages.
+      ].map((destination) => ({ ...destination, events: ["info"] })),
       rules: [{ kind: "temperature", above: 24, hysteresis: 0.5, say: HOT }],
     };
   }

@@ -19,7 +19,7 @@ const WAIT_S = 2;
 
 /** Each step continues with the office that the step before has left. */
 const STEPS = {
-  "advice is announced everywhere, and again for its next episode": announced,
+  "an info alert is sent everywhere, and again for its next episode": announced,
   "each question gets an answer, in its thread and without names": answered,
   "invalid messages, a refresh and requested pauses do no harm": disturbed,
   "nodes reconnect to a service that was offline": away,
@@ -72,7 +72,16 @@ async function announced(office: IntegrationsOffice): Promise<void> {
   }
   const { id, node, at, ...said } = JSON.parse(hooks.at(-1)?.body ?? "");
   const place = { room: "kitchen", kind: "temperature" };
-  assert.deepEqual(said, { type: "advice", ...place, text: HOT, value: 25.5, unit: "degC" });
+  const { causes, ...fields } = said;
+  assert.match(String(causes), /^room\/[\w-]+\/rule\//);
+  assert.deepEqual(fields, {
+    type: "alert",
+    severity: "info",
+    ...place,
+    text: HOT,
+    value: 25.5,
+    unit: "degC",
+  });
   assert.ok(nodes.some(({ plan }) => plan.name === node) && id && Date.parse(at) > 0);
   const [note] = office.called("/topic");
   assert.equal(note?.body, `Kitchen: ${HOT}`);

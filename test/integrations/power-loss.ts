@@ -8,7 +8,7 @@ import { meshOf } from "./chat-office.ts";
 
 /** Some Pis, with the announcer, go off in the course of a minute, and come back in another. */
 export async function floorLosesPower(context: TestContext, count: number, dead: number) {
-  const { office, texts } = await meshOf(context, count, ["alerts"]);
+  const { office, texts } = await meshOf(context, count, ["critical", "warning"]);
   await office.run(MINUTE_MS / 2);
   const floor = office.pis
     .toSorted((one, other) => (one.host.id < other.host.id ? -1 : 1))

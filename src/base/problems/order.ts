@@ -1,7 +1,7 @@
 // The order of problems.
 
-/** The worst comes first. A notice means that nothing is broken, as with a stuffy room. */
-export const SEVERITIES = ["failure", "warning", "notice"] as const;
+/** The worst comes first. "info" means that nothing is broken, as with a stuffy room. */
+export const SEVERITIES = ["critical", "warning", "info"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /** The widest comes first. "everybody" reads the wall, and "users" have opened the page. */

@@ -45,13 +45,13 @@ const UNREACHED = { mayBeTransient: true, announceAfterMs: LASTING_MS - TRANSIEN
 
 /** Something that people in the office feel, or soon will. */
 const OUTAGE = {
-  severity: "failure",
+  severity: "warning",
   audience: "everybody",
   announceAfterMs: LASTING_MS,
   example: {},
 } as const;
 /** Something that nobody feels yet. The wall leaves it out. */
-const WEAKNESS = { ...OUTAGE, severity: "warning", audience: "users" } as const;
+const WEAKNESS = { ...OUTAGE, audience: "users" } as const;
 /** Something that only an administrator understands and can repair. */
 const CHORE = { ...WEAKNESS, audience: "administrators" } as const;
 
@@ -59,7 +59,7 @@ const BROKEN_PI = { ...OUTAGE, subject: "pi", audience: "users", stopsPi: true }
 const PI_CHORE = { ...CHORE, subject: "pi" } as const;
 const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
 const choreIn = (settingsPage: SettingsPage) => ({ ...OFFICE_CHORE, settingsPage });
-const ACCESS_NEWS = { ...choreIn("access"), severity: "notice" } as const;
+const ACCESS_NEWS = choreIn("access");
 const TOKEN_EXPIRY = {
   ...choreIn("access"),
   key: "token",
@@ -86,11 +86,20 @@ const VERSION = { version: "0.5.0" };
 const TIME = { time: "1970-01-01 00:00 UTC" };
 
 export const PROBLEM_TYPES = {
+  // Each of the office's rules has its own severity, and says how long its condition must last.
+  rule: {
+    ...OUTAGE,
+    subject: "room",
+    announceAfterMs: 0,
+    key: "rule",
+    example: { rule: "stuffy", say: "Open a window." },
+  },
+
   "pi-offline": { ...OUTAGE, ...UNREACHED, subject: "pi" },
   "pi-without-broker": { ...OUTAGE, ...UNREACHED, subject: "pi", example: REASON },
   "pi-stopped": { ...OUTAGE, subject: "pi" },
   // After five minutes it becomes "pi-stopped".
-  "pi-restarting": { ...OUTAGE, subject: "pi", severity: "notice", announceAfterMs: "never" },
+  "pi-restarting": { ...OUTAGE, subject: "pi", severity: "info", announceAfterMs: "never" },
   // The Pis that it has lost are announced.
   "pi-isolated": {
     ...OUTAGE,
@@ -111,7 +120,7 @@ export const PROBLEM_TYPES = {
   // The Pi tries again every hour. If that never works, "pi-outdated" is announced.
   "update-not-installed": { ...PI_CHORE, announceAfterMs: "never", example: VERSION },
   "update-source-lost": { ...PI_CHORE, announceAfterMs: "never" },
-  "pi-needs-restart": { ...PI_CHORE, severity: "notice", announceAfterMs: "never" },
+  "pi-needs-restart": { ...PI_CHORE, severity: "info", announceAfterMs: "never" },
   "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { pi: "hall-pi" } },
 
   "store-failing": { ...BROKEN_PI, example: REASON },
@@ -127,7 +136,7 @@ export const PROBLEM_TYPES = {
   "history-full": PI_CHORE,
   "file-damaged": {
     ...PI_CHORE,
-    severity: "notice",
+    severity: "info",
     announceAfterMs: "never",
     key: "file",
     example: { file: "state.db.damaged" },
@@ -139,7 +148,7 @@ export const PROBLEM_TYPES = {
   "certificate-expired": { ...PI_CHORE, example: { day: "2027-01-04" } },
   "public-address-refused": { ...PI_CHORE, example: { ip: "203.0.113.9" } },
   "neighbours-unreadable": { ...PI_CHORE, example: DETAIL },
-  "outside-office": { ...PI_CHORE, severity: "notice", announceAfterMs: "never" },
+  "outside-office": { ...PI_CHORE, severity: "info", announceAfterMs: "never" },
   "time-zone-differs": {
     ...PI_CHORE,
     announceAfterMs: "never",
@@ -188,13 +197,14 @@ export const PROBLEM_TYPES = {
   // It may be the office of a neighbour, and any device can announce one.
   "other-office": {
     ...OFFICE_CHORE,
-    severity: "notice",
+    severity: "info",
     announceAfterMs: "never",
     example: { address: "192.0.2.7:7946" },
   },
   "dashboard-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi", ports: "8080" } },
   "pi-in-other-subnet": {
     ...ACCESS_NEWS,
+    severity: "info",
     announceAfterMs: "never",
     example: { pi: "hall-pi", subnets: "10.0.1.0/24, 10.0.2.0/24" },
   },
@@ -291,7 +301,7 @@ export const PROBLEM_TYPES = {
   "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
   "device-without-room": WEAK_DEVICE,
   "device-left-on": UNREACHED_DEVICE,
-  "battery-low": { ...WEAK_DEVICE, severity: "notice", example: { percent: 3 } },
+  "battery-low": { ...WEAK_DEVICE, example: { percent: 3 } },
   // Only the person who switched it waits for these.
   "request-lost": { ...WEAK_DEVICE, announceAfterMs: "never" },
   "request-waiting": { ...WEAK_DEVICE, mayBeTransient: true, announceAfterMs: "never" },

@@ -33,13 +33,16 @@ interface ProblemPlace {
   readonly subject: ProblemSubject;
   readonly room: string;
   readonly cause?: string | undefined;
+  /** By default, the problem has the severity of its type. */
+  readonly severity?: Severity;
 }
 
-export function problemOf(fault: Fault, { subject, room, cause }: ProblemPlace): Problem {
+export function problemOf(fault: Fault, place: ProblemPlace): Problem {
   const { type, figures } = fault;
-  const { severity, audience } = rulesOf(type);
+  const { audience } = rulesOf(type);
+  const { subject, room, cause, severity = rulesOf(type).severity } = place;
   const id = problemId(fault, subject);
-  const text = problemSentence({ ...fault, subject }, "en");
+  const text = problemSentence({ ...fault, subject, severity }, "en");
   return { id, type, subject, room, severity, audience, figures, cause: cause ?? id, text };
 }
 

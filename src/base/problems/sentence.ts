@@ -1,13 +1,15 @@
 import type { Formats } from "../language/formats.ts";
 import type { LanguageCode } from "../language/languages.ts";
 import { textsIn } from "../language/translate.ts";
-import { KINDS, type Kind } from "../readings/kind.ts";
+import { isBooleanKind, isKind, KINDS, type Kind, UNITS } from "../readings/kind.ts";
 import { kindName } from "../readings/kind-name.ts";
 import { ageText } from "../time/duration.ts";
 import { SECOND_MS } from "../time/time.ts";
 import { diagnosisIn } from "./diagnoses.ts";
 import type { Fault } from "./fault.ts";
-import { isProblemType } from "./problem-types.ts";
+import type { Severity } from "./order.ts";
+import { type Figures, isProblemType } from "./problem-types.ts";
+import { messageIn } from "./rule-message.ts";
 
 /** Pis tell each other days and times like "2027-01-04" and "2027-01-04 09:00 UTC". */
 const DATE_FIGURES = ["day", "time", "office_time"];
@@ -20,7 +22,10 @@ interface ProblemReader {
 }
 
 /** A fault, or a problem. Only a problem knows the name of its subject. */
-type Described = Fault & { readonly subject?: { readonly name: string } | undefined };
+type Described = Fault & {
+  readonly subject?: { readonly name: string } | undefined;
+  readonly severity?: Severity;
+};
 
 const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
 
@@ -29,11 +34,12 @@ const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
  * dates, as the API does. Without a `subject`, an offline Pi is called "The Pi".
  */
 export function problemSentence(
-  { type, figures, text, subject }: Described,
+  { type, figures, text, subject, severity }: Described,
   language: LanguageCode,
   reader?: ProblemReader,
 ): string {
   if (!isProblemType(type)) return text ?? type;
+  if (type === "rule") return ruleSentence(figures, severity, language, reader);
 
   const degrees = (degC: number) => reader?.degrees(degC) ?? celsius(degC);
   const written = (name: string, figure: string | number) => {
@@ -58,6 +64,37 @@ export function problemSentence(
     missingInterpolationHandler: () => "?",
   });
   return figures.may_be_on === 1 ? t("mayBeOn", { sentence: withoutFullStop(sentence) }) : sentence;
+}
+
+/** A warning or a critical alert adds the reading to its rule's message. */
+function ruleSentence(
+  { say, kind, value, sensor_name: sensor, stale }: Figures,
+  severity: Severity | undefined,
+  language: LanguageCode,
+  reader: ProblemReader | undefined,
+): string {
+  const t = textsIn(language, "problems");
+  const message = t("sentences.rule", { say: messageIn(language, String(say)) });
+  if (severity === "info" || typeof kind !== "string" || !isKind(kind)) return message;
+
+  const sentences = [/[.!?]$/.test(message) ? message : `${message}.`];
+  if (!isBooleanKind(kind)) {
+    const reading = writeReading(kind, Number(value), reader);
+    sentences.push(t(sensor ? "rule.sensorMeasured" : "rule.roomMeasured", { sensor, reading }));
+  } else if (sensor) {
+    sentences.push(t("rule.sensorReported", { sensor }));
+  }
+
+  if (stale === 1) sentences.push(t("rule.stale"));
+  return sentences.join(" ");
+}
+
+function writeReading(kind: Kind, value: number, reader: ProblemReader | undefined): string {
+  const { unit, decimals } = KINDS[kind];
+  if (unit === "degC") return reader?.degrees(value) ?? celsius(value);
+
+  const number = reader?.formats.fixed(value, decimals) ?? value.toFixed(decimals);
+  return unit === "percent" ? `${number}%` : `${number} ${UNITS[unit].symbol}`.trim();
 }
 
 /** For texts that add their own full stop, because a driver's error message may not have one. */

@@ -38,6 +38,8 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
     const isOwn = subject.id === self.id;
     // This command checks the machine itself.
     if (isOwn && isOfType(problem, "machine-failing")) return [];
+    // A stuffy room is no fault of Watercooler.
+    if (problem.type === "rule" && problem.severity === "info") return [];
 
     const isGrave = (isOwn && rulesOf(type).stopsPi) || isOfType(problem, "office-name-taken");
     const message = problemLine({ ...problem, room: titleOf(problem.room) }, self.temperature_unit);

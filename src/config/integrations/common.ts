@@ -1,9 +1,10 @@
 import * as v from "valibot";
+import { SEVERITIES } from "#base/problems/order";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { typed } from "#base/settings/mistake";
 import { list, mapping, name, oneOf, text, withDefault } from "#base/settings/schema-values";
 
-const NEWS = ["advice", "alerts", "report"] as const;
+const NEWS = [...SEVERITIES, "report"] as const;
 
 /**
  * An item of `notifications`: where to send announcements, and which ones. `usual` is the default.
@@ -11,7 +12,7 @@ const NEWS = ["advice", "alerts", "report"] as const;
 export function announcement<const To extends string, const E extends v.ObjectEntries>(
   to: To,
   entries: E,
-  usual: (typeof NEWS)[number][] = ["advice", "alerts"],
+  usual: (typeof NEWS)[number][] = [...SEVERITIES],
 ) {
   return mapping({
     to: v.literal(to),
@@ -19,8 +20,8 @@ export function announcement<const To extends string, const E extends v.ObjectEn
     events: withDefault(
       list(oneOf(NEWS)),
       usual,
-      "The types of notification to send. Alerts tell you when something needs attention. " +
-        "The weekly report is sent on Monday morning.",
+      "The severities of the alerts to send, and whether to send the weekly report on Monday " +
+        "morning.",
     ),
     rooms: withDefault(
       list(name),
@@ -30,7 +31,7 @@ export function announcement<const To extends string, const E extends v.ObjectEn
     kinds: withDefault(
       list(oneOf(ROOM_KINDS)),
       [],
-      "Only send advice about these measurements. Defaults to all measurements.",
+      "Only send `info` alerts about these measurements. Defaults to all measurements.",
     ),
   });
 }

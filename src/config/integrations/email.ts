@@ -53,7 +53,7 @@ export const email = v.pipe(
         v.description(`Up to ${RECIPIENTS_MAX} addresses. Each recipient gets a separate message.`),
       ),
     },
-    ["alerts", "report"],
+    ["critical", "warning", "report"],
   ),
   v.forward(
     rule(

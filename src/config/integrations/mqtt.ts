@@ -19,8 +19,8 @@ export const mqttTopic = v.pipe(
     topic: withDefault(
       mqttTopicName,
       "watercooler/notifications/{room}",
-      "The topic to publish to. For advice, `{room}` is replaced with the room. For other " +
-        "notifications, it is replaced with `alert`, `solved` or `report`.",
+      "The topic to publish to. For an `info` alert, `{room}` is replaced with the room. " +
+        "For other notifications, it is replaced with `alert`, `solved` or `report`.",
     ),
     username: withDefault(text(0), "", "The username, if the broker requires a login."),
     password: optional(text(1), "The password for the broker."),

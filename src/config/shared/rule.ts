@@ -1,3 +1,4 @@
+import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import type { DayPart } from "#base/time/week";
@@ -9,15 +10,21 @@ export const USE_THERMOSTAT =
 export const RULE_DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
 
 /**
- * Announces a text, or switches an actuator on, while a value in a room is above or below a limit.
+ * Raises an alert, or switches an actuator on, while a value in a room is above or below a limit.
  * `aboveTarget` and `belowTarget` are differences to the room's target. They have no effect without
  * a target.
  */
 export interface Rule {
+  /** Its key under `rules` in the settings. A rule that isn't stored there has none. */
+  readonly id?: string;
   /** Undefined for a rule without limits, which depends on the hour and on people alone. */
   readonly kind?: Kind;
   /** The rule applies to all rooms if this is undefined. */
   readonly room?: string;
+  /** The only device (`ID`) or probe (`ID.PART`) to check, instead of the room's value. */
+  readonly sensor?: string;
+  /** Checks each sensor that counts for the room, instead of the room's value. */
+  readonly eachSensor?: boolean;
   readonly above?: number;
   readonly below?: number;
   readonly aboveTarget?: number;
@@ -28,17 +35,21 @@ export interface Rule {
   readonly hysteresis: number;
   /** Applies only while somebody, or nobody, is in the room. */
   readonly while?: "occupied" | "empty";
-  /** Applies only during this period, or during the working hours of the room. */
-  readonly hours?: DayPart | "working";
+  /** Applies only during this period, or during or outside the working hours of the room. */
+  readonly hours?: DayPart | "working" | "closed";
   /** Applies only on these days. Hours over midnight belong to the day on which they begin. */
   readonly days?: readonly (typeof RULE_DAYS)[number][];
-  /** The office's quiet hours, if they hold this rule's advice back. */
+  /** The office's quiet hours, if they hold this rule's alert back. */
   readonly quiet?: DayPart;
-  /** Instead of a kind, for advice: applies while a window is open. */
+  /** Instead of a kind, for an alert: applies while a window or a door is open. */
   readonly window?: "open";
-  /** For advice: applies only while a room in use is too warm, and nothing cools it. */
+  readonly door?: "open";
+  /** For an alert: applies only while a room in use is too warm, and nothing cools it. */
   readonly needs?: "cooling";
+  /** The message of the alert. A rule without a message raises none. */
   readonly say?: string;
+  /** The default is "info". */
+  readonly severity?: Severity;
   /** The actuators to switch on: a kind such as `light`, or the id of one. */
   readonly switch?: string;
 }

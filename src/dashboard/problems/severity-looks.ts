@@ -1,6 +1,6 @@
 /** The icon and the colour of each severity, which are the same on every page. */
 export const SEVERITY_LOOKS = {
-  failure: { icon: "failure", tone: "bad" },
+  critical: { icon: "failure", tone: "bad" },
   warning: { icon: "problem", tone: "warning" },
-  notice: { icon: "notice", tone: "warning" },
+  info: { icon: "notice", tone: "warning" },
 } as const;

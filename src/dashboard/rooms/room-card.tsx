@@ -1,9 +1,10 @@
 import type { ComponentChildren } from "preact";
 import { isOfType } from "#base/problems/fault";
+import { messageIn } from "#base/problems/rule-message";
 import { ROOM_KINDS } from "#base/readings/kind";
+import { findRuleAlerts } from "#office/alerts/shared/room-alerts";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
-import { messageIn } from "#office/settings/shared/ready-rules";
 import { memo } from "../browser/memo.ts";
 import { addDeviceHref, roomHref } from "../browser/route.ts";
 import { currentAge, useTimedText } from "../browser/use-now.ts";
@@ -62,7 +63,9 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   const undo = useRecentUndo(target);
   const isPaused = thermostat !== undefined && targetC === undefined;
   const hasTarget = !isPaused && room.followed_targets.includes("temperature");
-  const advice = room.advice.map((text) => messageIn(settings.language, text)).join(" ");
+  const advice = findRuleAlerts(problems, room.room)
+    .map(({ figures }) => messageIn(settings.language, String(figures.say)))
+    .join(" ");
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const isEmpty = Object.keys(room.readings).length + actuators.length + problems.length === 0;
   const stuffyAir = look === "stuffy" ? room.readings.co2 : undefined;

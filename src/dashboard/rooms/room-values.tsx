@@ -1,5 +1,6 @@
+import { messageIn } from "#base/problems/rule-message";
+import { findRuleAlerts } from "#office/alerts/shared/room-alerts";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { messageIn } from "#office/settings/shared/ready-rules";
 import { Icon, isIcon } from "../parts/icon.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { findDiscomfort } from "../problems/room-look.ts";
@@ -29,7 +30,9 @@ interface Props {
 export function RoomValues({ room, chosen, choose }: Props) {
   const { settings, t } = useLocale();
   const problems = useProblems().inRoom(room.room);
-  const advice = room.advice.map((text) => messageIn(settings.language, text));
+  const advice = findRuleAlerts(problems, room.room).map(({ figures }) =>
+    messageIn(settings.language, String(figures.say)),
+  );
   return (
     <section class="room-values" aria-label={roomName(room.room)}>
       {chartedReadings(room, problems).map((one) => (

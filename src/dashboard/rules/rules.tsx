@@ -1,10 +1,11 @@
+import { messageIn } from "#base/problems/rule-message";
 import { newItemId } from "#office/settings/shared/item-id";
 import { type Option, Select } from "../parts/controls.tsx";
 import "./rules.css";
 import { useState } from "preact/hooks";
 import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "#base/readings/kind";
 import { mappingOf, withValue } from "#base/settings/values";
-import { messageIn, READY_RULES } from "#office/settings/shared/ready-rules";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import { useForm } from "../forms/form-context.ts";
 import { controlFor } from "../forms/form-schema.ts";

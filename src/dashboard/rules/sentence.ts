@@ -1,9 +1,9 @@
 import { optionalText } from "#base/language/optional-text";
+import { messageIn } from "#base/problems/rule-message";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import type { Values } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/rule";
-import { messageIn } from "#office/settings/shared/ready-rules";
 import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";

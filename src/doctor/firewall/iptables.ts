@@ -2,6 +2,7 @@
 
 import {
   allOf,
+  type FirewallRule,
   isDropped,
   type Match,
   matchDestination,
@@ -10,10 +11,9 @@ import {
   matchSender,
   not,
   type Packet,
-  type Rule,
 } from "./rules.ts";
 
-const VERDICTS = new Map<string, Rule["action"]>([
+const VERDICTS = new Map<string, FirewallRule["action"]>([
   ["ACCEPT", "accept"],
   // Another program decides about these packets.
   ["NFQUEUE", "accept"],
@@ -27,7 +27,7 @@ const PLAIN_MODULES = ["tcp", "udp", "multiport", "conntrack", "state", "comment
 
 /** Whether these rules certainly drop or reject the packet. */
 export function iptablesDrops(saved: string, packet: Packet): boolean {
-  const chains = new Map<string, Rule[]>();
+  const chains = new Map<string, FirewallRule[]>();
   for (const [, chain = "", text = ""] of saved.matchAll(/^-A (\S+)(.*)$/gm)) {
     const rules = chains.get(chain) ?? [];
     rules.push(ruleOf(text, packet));
@@ -37,7 +37,7 @@ export function iptablesDrops(saved: string, packet: Packet): boolean {
   return isDropped(chains, "INPUT", /^:INPUT DROP /m.test(saved) ? "drop" : "accept");
 }
 
-function ruleOf(text: string, packet: Packet): Rule {
+function ruleOf(text: string, packet: Packet): FirewallRule {
   const withoutQuoted = text.replace(/"(?:[^"\\]|\\.)*"/g, "text");
   const [conditions = "", option, target = ""] = withoutQuoted.split(/ (-[jg]) (\S+)/);
 

@@ -6,6 +6,7 @@ import { parseJson } from "#base/text/json";
 import {
   allOf,
   anyOf,
+  type FirewallRule,
   isDropped,
   type Match,
   matchDestination,
@@ -14,7 +15,6 @@ import {
   matchSender,
   not,
   type Packet,
-  type Rule,
 } from "./rules.ts";
 
 const inTable = { family: v.string(), table: v.string() };
@@ -64,8 +64,8 @@ export function droppingChain(json: string, packet: Packet): NftChain | undefine
   });
 }
 
-function chainsOf(passage: Passage): Map<string, Rule[]> {
-  const chains = new Map<string, Rule[]>();
+function chainsOf(passage: Passage): Map<string, FirewallRule[]> {
+  const chains = new Map<string, FirewallRule[]>();
   for (const { chain, expr } of passage.items.flatMap(({ rule }) => rule ?? [])) {
     const rules = chains.get(chain) ?? [];
     rules.push(...withoutMaps(expr).map((statements) => ruleOf(statements, passage)));
@@ -92,7 +92,7 @@ function withoutMaps(statements: readonly Statement[]): (readonly Statement[])[]
   ]);
 }
 
-function ruleOf(statements: readonly Statement[], passage: Passage): Rule {
+function ruleOf(statements: readonly Statement[], passage: Passage): FirewallRule {
   const matches = statements.map((statement): Match => {
     if (statement.match !== undefined) return matchExpression(statement.match, passage);
     return UNCONDITIONAL.some((name) => name in statement) ? "yes" : "maybe";
@@ -100,7 +100,7 @@ function ruleOf(statements: readonly Statement[], passage: Passage): Rule {
   return { match: allOf(matches), action: actionOf(statements.at(-1) ?? {}) };
 }
 
-function actionOf(statement: Statement): Rule["action"] {
+function actionOf(statement: Statement): FirewallRule["action"] {
   if ("accept" in statement || "queue" in statement) return "accept";
   if ("drop" in statement || "reject" in statement) return "drop";
   if ("return" in statement) return "return";

@@ -20,13 +20,13 @@ export type Match = "yes" | "no" | "maybe";
 type Outcome = "accept" | "drop" | "return";
 
 /** A rule, as it applies to one packet. Rules that only count or log have no action. */
-export interface Rule {
+export interface FirewallRule {
   readonly match: Match;
   readonly action: Outcome | { readonly kind: "jump" | "goto"; readonly chain: string } | undefined;
 }
 
 /** The rules of each chain of one table. */
-export type Chains = ReadonlyMap<string, readonly Rule[]>;
+export type Chains = ReadonlyMap<string, readonly FirewallRule[]>;
 
 /** The kernel allows no deeper nesting of chains. */
 const DEPTH_MAX = 16;

@@ -1,13 +1,17 @@
-// When alerts and their ends are due. Every Pi times the problems, and only the announcer sends.
+// Decides when the alerts of one severity, and their all-clears, are due at one destination. Every
+// Pi times the alerts, so that any of them can take over, but only the announcer sends.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
+import type { Severity } from "#base/problems/order";
 import { type Problem, partsOfProblemId } from "#base/problems/problem";
+import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
 import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { AlertDocument } from "#office/alerts/schemas";
 import { type AnnouncerRole, fitting, type News, type NewsSource } from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
 import { Conditions, isAmong } from "../news.ts";
-import type { Notifier } from "../notifier.ts";
+import type { Content, Notifier } from "../notifier.ts";
 import { AlertText, type EndedProblem } from "./alert-text.ts";
 import { Episodes, type TimedProblem, UNSTEADY_MS } from "./episodes.ts";
 
@@ -20,8 +24,8 @@ const FAILOVER_MS = 30 * SECOND_MS;
 /** Each time a problem returns within a day, it must be gone this many times longer. */
 const FLAPPING_FACTOR = 5;
 
-/** Lists the present problems. Those of rooms are missing for a Pi on standby. */
-export type ProblemSource = (role: AnnouncerRole) => readonly Problem[];
+/** Lists the present alerts. A Pi on standby doesn't run the checks of rooms. */
+export type AlertSource = (role: AnnouncerRole) => readonly AlertDocument[];
 
 interface PastTopic {
   /** How often it was announced. */
@@ -44,29 +48,31 @@ export class AlertNews implements NewsSource {
   private readonly recovered = new Map<string, Millis>();
   private told: readonly string[] = [];
   /** All problems of the office by id, and those for this destination with their times. */
-  private listed: ReadonlyMap<string, Problem> = new Map();
+  private listed: ReadonlyMap<string, AlertDocument> = new Map();
   private timed: readonly TimedProblem[] = [];
+  private sendable: readonly AlertDocument[] = [];
 
   constructor(
     private readonly context: IntegrationContext,
     private readonly to: Notifier,
-    private readonly problemsNow: ProblemSource,
+    private readonly severity: Severity,
+    private readonly listAlerts: AlertSource,
   ) {
     this.text = new AlertText(context);
   }
 
   watch(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
-    const problems = this.problemsNow(role);
-    this.listed = new Map(problems.map((one) => [one.id, one]));
-    const allowed = problems.filter((one) => this.mayTell(one));
-    this.timed = this.episodes.update(allowed, nowMs);
+    const present = this.listAlerts(role);
+    this.listed = new Map([...present, ...this.findMissed()].map((one) => [one.id, one]));
+    this.sendable = [...this.listed.values()].filter((one) => this.mayTell(one));
     this.remember(told, nowMs);
+    this.timed = this.episodes.update(this.sendable, nowMs);
 
     const isVisible = (topic: string) =>
       role === "announcer" || partsOfProblemId(topic).kind !== "room";
     this.gone = this.endedAmong(told.filter((one) => isVisible(one) && !this.listed.has(one)));
     this.goneSince = this.absent.update([...this.gone.keys()], nowMs);
-    this.noteRecoveries(told, nowMs);
+    if (this.severity !== "info") this.noteRecoveries(told, nowMs);
   }
 
   next(told: readonly string[], nowMs: Millis): News | undefined {
@@ -82,19 +88,50 @@ export class AlertNews implements NewsSource {
       topic,
       dueMs: Math.min(...some.map(({ dueMs }) => dueMs)),
     }));
-    const begun = fitting(told, gathered(times, nowMs));
+    // A suggestion is meant for the people in one room, so it gets a message of its own.
+    const due = fitting(told, gathered(times, nowMs));
+    const begun = this.severity === "info" ? due.slice(0, 1) : due;
     if (begun.length === 0) return over;
 
     const problems = begun.flatMap((topic) => topics.get(topic) ?? []).map((one) => one.problem);
-    const content = () =>
-      ({ type: "alert", text: this.text.alert(problems), causes: begun }) as const;
+    const content = () => ({ ...this.describe(problems), severity: this.severity, causes: begun });
     return { begun, ended: [], content };
   }
 
-  /** A destination is not told of its own failure: that is over when the message arrives. */
-  private mayTell(problem: Problem): boolean {
-    const { name, chat, rooms } = this.to;
-    const { figures, room } = problem;
+  /** Returns the alerts for this destination that are firing and aren't silenced. */
+  listSendable(): readonly AlertDocument[] {
+    return this.sendable;
+  }
+
+  private describe(problems: readonly Problem[]): Content {
+    const [first] = problems;
+    if (first?.severity !== "info") {
+      const heading = this.severity === "critical" ? "critical" : "alert";
+      return { type: "alert", text: this.text.alert(problems, heading) };
+    }
+
+    const { room, subject, figures } = first;
+    const kind = figures.kind as Kind;
+    const value = isBooleanKind(kind) ? figures.value !== 0 : Number(figures.value);
+    const text = String(figures.say);
+    return { type: "alert", text, room, roomName: subject.name, kind, value, unit: unitOf(kind) };
+  }
+
+  /** Returns the alerts that have fired, however briefly, since they were last sent here. */
+  private findMissed(): readonly AlertDocument[] {
+    return this.context.services.alerts.listRecent().flatMap(({ alert, firingMs }) => {
+      const toldMs = this.past.get(alert.id)?.toldMs ?? -Infinity;
+      return firingMs > toldMs ? alert : [];
+    });
+  }
+
+  private mayTell(problem: AlertDocument): boolean {
+    const { name, chat, rooms, kinds } = this.to;
+    const { figures, room, severity, silenced_until } = problem;
+    if (severity !== this.severity || silenced_until) return false;
+    if (severity === "info" && !isAmong(kinds, String(figures.kind))) return false;
+
+    // A destination is not told of its own failure, which is over when the message arrives.
     if (isOfType(problem, "destination-failing") && figures.destination === name) return false;
     if (isOfType(problem, "chat-failing") && figures.service === chat) return false;
     return isAmong(rooms, room);
@@ -108,7 +145,8 @@ export class AlertNews implements NewsSource {
     for (const topic of told) {
       const before = this.past.get(topic);
       const times = (before?.times ?? 0) + (this.told.includes(topic) ? 0 : 1);
-      this.past.set(topic, { times, toldMs: nowMs, last: this.listed.get(topic) ?? before?.last });
+      const last = this.listed.get(topic) ?? before?.last;
+      this.past.set(topic, { times, toldMs: nowMs, last });
       if (this.listed.has(topic)) this.absent.end(topic);
     }
     this.told = told;
@@ -130,7 +168,13 @@ export class AlertNews implements NewsSource {
   }
 
   private over(nowMs: Millis): News | undefined {
-    const { gone } = this;
+    const { gone, severity } = this;
+    if (severity === "info") {
+      // There is no all-clear. The alert isn't sent again until its reading has recovered.
+      const ended = [...gone.keys()].filter((id) => !this.context.services.alerts.hasBreach(id));
+      return ended.length > 0 ? { begun: [], ended } : undefined;
+    }
+
     const times = [...this.goneSince].map(([topic, sinceMs]) => ({
       topic,
       dueMs: sinceMs + (gone.get(topic)?.isRemoved ? CALM_MS : this.calmMs(topic)),
@@ -140,7 +184,7 @@ export class AlertNews implements NewsSource {
 
     const problems = ended.flatMap((topic) => gone.get(topic) ?? []);
     const content = () =>
-      ({ type: "solved", text: this.text.solved(problems), causes: ended }) as const;
+      ({ type: "solved", severity, text: this.text.solved(problems), causes: ended }) as const;
     return { begun: [], ended, content };
   }
 
@@ -154,8 +198,8 @@ export class AlertNews implements NewsSource {
 
       const last = this.past.get(topic)?.last;
       const { subject, room = "" } = state ?? last ?? {};
-      const text = last?.text ?? type;
-      ended.set(topic, { type, subject, room, text, isRemoved: state === undefined });
+      const { text = type, figures = {} } = last ?? {};
+      ended.set(topic, { type, subject, room, text, figures, isRemoved: state === undefined });
     }
     return ended;
   }

@@ -9,7 +9,7 @@ import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import type { Problem } from "#base/problems/problem";
 import type { ProblemType } from "#base/problems/problem-types";
-import { problemSentence } from "#base/problems/sentence";
+import { problemSentence, withoutFullStop } from "#base/problems/sentence";
 import { problemTitle } from "#office/alerts/shared/title";
 import { labelOf } from "#office/rooms/identity/namesakes";
 import type { IntegrationContext } from "../context.ts";
@@ -34,7 +34,7 @@ const SOLVED = new Map<string, Phrase>([
 ] satisfies [ProblemType, Phrase][]);
 
 /** A problem that is over. Nobody may remember the name of a subject that was removed. */
-export interface EndedProblem extends Pick<Problem, "type" | "text" | "room"> {
+export interface EndedProblem extends Pick<Problem, "type" | "text" | "room" | "figures"> {
   readonly subject: Problem["subject"] | undefined;
   readonly isRemoved: boolean;
 }
@@ -50,7 +50,7 @@ export class AlertText {
     this.t = textsIn(this.language, "alert-messages");
   }
 
-  alert(problems: readonly Problem[]): string {
+  alert(problems: readonly Problem[], heading: "alert" | "critical" | "reminder"): string {
     const { temperature_unit: unit, locale } = this.context.config.office;
     const formats = new Formats(this.language, locale);
     const degrees = (degC: number) => `${formats.number(fromCelsius(degC, unit), 1)} °${unit}`;
@@ -61,7 +61,7 @@ export class AlertText {
       const text = problemSentence(unnamed, this.language, { formats, degrees });
       return { ...problem, text };
     });
-    return this.message(this.t("alert"), lines);
+    return this.message(this.t(heading), lines);
   }
 
   solved(problems: readonly EndedProblem[]): string {
@@ -69,13 +69,18 @@ export class AlertText {
     return this.message(this.t("solved"), lines);
   }
 
-  private endOf({ type, subject, text, isRemoved }: EndedProblem): string {
+  private endOf({ type, subject, text, figures, isRemoved }: EndedProblem): string {
     const { t, language } = this;
     if (isRemoved || subject === undefined) return t("removed");
 
+    if (type === "rule") {
+      if (figures.say === undefined) return t("cleared");
+      return t("over", { title: withoutFullStop(String(figures.say)) });
+    }
+
     const usual = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
     if (usual !== undefined) return t(usual);
-    return t("over", { title: problemTitle({ type, subject, text }, language) });
+    return t("over", { title: problemTitle({ type, subject, text, figures }, language) });
   }
 
   /** One line for each different text, with the subjects that have it. */

@@ -75,7 +75,8 @@ export class Episodes {
   }
 
   /** A device that fails before its Pi does, or minutes later, has a reason of its own. */
-  private isOwn({ id, subject, cause }: Problem): boolean {
+  private isOwn({ id, type, subject, cause }: Problem): boolean {
+    if (type === "rule") return true;
     if (subject.kind !== "device") return false;
     if (cause === id) return true;
 

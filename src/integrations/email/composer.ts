@@ -2,7 +2,7 @@ import type { SendMailOptions } from "nodemailer";
 import { cutToBytes } from "#base/bytes/bytes";
 import { visibleText } from "#base/text/visible-text";
 import type { EmailSettings } from "#config/integrations/email";
-import { type Notification, textOf } from "../notifier.ts";
+import { isUrgent, type Notification, textOf } from "../notifier.ts";
 
 const SUBJECT_BYTES_MAX = 120;
 /** A large outage has hundreds of causes, and servers limit the size of a header. */
@@ -30,6 +30,7 @@ export class Composer {
       text: `${text}\n`,
       messageId: this.messageId(message.id),
       ...this.threadOf(message),
+      ...(isUrgent(message) && { priority: "high" }),
       // These keep out-of-office replies away. Exchange has its own header for that.
       headers: { "Auto-Submitted": "auto-generated", "X-Auto-Response-Suppress": "All" },
     };

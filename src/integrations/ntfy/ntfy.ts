@@ -1,7 +1,7 @@
 import type { NtfySettings } from "#config/integrations/ntfy";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
-import { type Sender, textOf } from "../notifier.ts";
+import { isUrgent, type Sender, textOf } from "../notifier.ts";
 
 /** Posts to a topic of ntfy: the text is the body, the title and the token are headers. */
 export function create(settings: NtfySettings, { records }: IntegrationContext): Sender {
@@ -17,6 +17,7 @@ export function create(settings: NtfySettings, { records }: IntegrationContext):
         headers: {
           "Content-Type": "text/plain; charset=utf-8",
           Title: "Watercooler",
+          ...(isUrgent(message) && { Priority: "urgent" }),
           ...(token === undefined ? {} : { Authorization: `Bearer ${token}` }),
         },
       }),

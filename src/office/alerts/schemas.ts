@@ -1,5 +1,48 @@
-import type * as v from "valibot";
+import * as v from "valibot";
+import { durationText } from "#base/settings/schema-values";
+import { described, optionalField, time } from "#feature/fields";
 import { problemSchema } from "#feature/problem-schema";
 
-export const alertSchema = problemSchema;
+const NOTE_LENGTH_MAX = 200;
+
+export const silenceNote = v.pipe(
+  v.string("The note must be a string."),
+  v.maxLength(NOTE_LENGTH_MAX, `A note can have up to ${NOTE_LENGTH_MAX} characters.`),
+);
+
+const startedAt = described(time, "When the alert started to fire.");
+
+export const alertSchema = v.object({
+  ...problemSchema.entries,
+  started_at: startedAt,
+  silenced_until: described(
+    v.nullable(time),
+    "When the alert's silence ends, or null if neither the alert nor its cause is silenced.",
+  ),
+});
 export type AlertDocument = v.InferOutput<typeof alertSchema>;
+
+export const resolvedAlertSchema = v.object({
+  episode: described(v.string(), "Identifies this occurrence of the alert."),
+  ...problemSchema.entries,
+  started_at: startedAt,
+  resolved_at: described(time, "When the alert was resolved."),
+});
+export type ResolvedAlertDocument = v.InferOutput<typeof resolvedAlertSchema>;
+
+export const silenceBody = v.strictObject({
+  for: described(
+    v.pipe(durationText("1min", "365d"), v.examples(["4h"])),
+    "How long to pause the alert's notifications.",
+  ),
+  note: optionalField(silenceNote, "The reason, for the other administrators."),
+});
+
+export const silenceSchema = v.object({
+  alert: described(v.string(), "The ID of the silenced alert."),
+  title: described(v.string(), "The alert's title when it was silenced, in English."),
+  until: described(time, "When the silence ends."),
+  note: v.nullable(v.string()),
+  by: described(v.nullable(v.string()), "Who silenced the alert."),
+});
+export type SilenceDocument = v.InferOutput<typeof silenceSchema>;

@@ -4,8 +4,10 @@
 
 import { mappingOf } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
+import { instant } from "#feature/fields";
 import type { AnyLwwMap, LwwMap } from "#mesh/tables/lww-map";
 import { administratorTable, passwordTable } from "../access/tables.ts";
+import { silenceTable } from "../alerts/tables.ts";
 import { calendarTable } from "../calendars/tables.ts";
 import { switchTable } from "../control/tables.ts";
 import {
@@ -74,6 +76,13 @@ export const EDITED_TABLES: readonly EditedTable[] = [
   present(labelTable, { nameOf: (mac, { replica }) => labelTable.get(replica, mac)?.name ?? mac }),
   present(administratorTable, { nameOf: nameAdministrator, isUnrestorable: true }),
   present(passwordTable, { nameOf: nameAdministrator }),
+  present(silenceTable, {
+    nameOf: (key, { replica }) =>
+      silenceTable.writes(replica).find((write) => write.key === key && write.value)?.value
+        ?.title ?? "",
+    choiceIn: (row) => row && instant(Number(mappingOf(row).untilMs)),
+    isTemporary: true,
+  }),
   present(pictureTable, { nameOf: () => "", isUnrestorable: true }),
   present(updateTable, {
     nameOf: () => "",

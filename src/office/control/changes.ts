@@ -35,7 +35,7 @@ export function switchChange(
 
 /**
  * Deletes the manual overrides and the rules of the devices that end with `changes`, so that they
- * can't switch another device later. A rule that also gives advice keeps giving it.
+ * can't switch another device later. A rule that also raises an alert keeps raising it.
  */
 export function releaseDevices(changes: readonly Change[], replica: Replica): Change[] {
   const ended = endedDevices(changes, replica);
@@ -50,9 +50,9 @@ export function releaseDevices(changes: readonly Change[], replica: Replica): Ch
     const id = switchedDevice(value.value);
     if (id === undefined || !ended.includes(id)) return [];
 
-    const { switch: _, ...advice } = mappingOf(value.value);
-    if (advice.say === undefined) return settingRemoval(key);
-    return settingsTable.change(key, { value: advice });
+    const { switch: _, ...alerting } = mappingOf(value.value);
+    if (alerting.say === undefined) return settingRemoval(key);
+    return settingsTable.change(key, { value: alerting });
   });
   const generations = [...findNewGenerations(changes, replica)].map(([id, generation]) =>
     generationTable.change(id, generation),

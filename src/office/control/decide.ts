@@ -5,7 +5,13 @@
 import type { Switched } from "#base/readings/actuator";
 import type { Rule } from "#config/shared/rule";
 import { CLAIMS } from "../devices/actuators/tables.ts";
-import { type ActuatorPolicy, type Condition, type ControlFacts, doubtAbout } from "./inputs.ts";
+import {
+  type ActuatorPolicy,
+  type Condition,
+  type ControlFacts,
+  conditionSchema,
+  doubtAbout,
+} from "./inputs.ts";
 import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
 import type { Reason } from "./shared/actuator-reason.ts";
 import {
@@ -36,8 +42,8 @@ const LIMITED_PAUSES = { usual: 3, frost: 1 };
 
 /** Returns the condition of a rule, without its room, its effects and its quiet hours. */
 export function conditionOf(rule: Rule): Condition {
-  const { room: _room, say: _say, switch: _switch, quiet: _quiet, ...condition } = rule;
-  return condition;
+  const fields = Object.entries(rule).filter(([name]) => name in conditionSchema.entries);
+  return Object.fromEntries(fields) as Condition;
 }
 
 /**

@@ -1,10 +1,9 @@
-// The control feature switches heaters and coolers according to thermostats, switches fans and
-// lights according to rules, and gives advice. `docs/internals/control.md` describes the design.
+// The control feature switches heaters and coolers according to thermostats, and switches fans and
+// lights according to rules. `docs/internals/control.md` describes the design.
 //
 // The Pi that serves an actuator makes all decisions for it, using only its own replica. It
 // publishes the desired, sent and confirmed state, and a switch event for each change. A manual
-// override is stored as a request, which any Pi can accept. Advice is computed separately on each
-// Pi, and is never stored.
+// override is stored as a request, which any Pi can accept.
 //
 // When a Pi fails, its relays fall back to their safe state. Its plugs fail over to another Pi,
 // which resumes from the last published rows before the plugs' own timers expire. Actuators that
@@ -23,17 +22,12 @@ import { deviceTable } from "../devices/tables.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { mayUseRoom } from "../rooms/permissions.ts";
-import type { RoomView } from "../rooms/views.ts";
 import { switchedDevice } from "../settings/device-generations.ts";
 import { settingsTable } from "../settings/tables.ts";
-import { needsCooling } from "../thermostats/comfort.ts";
-import { thermostatsFeature } from "../thermostats/feature.ts";
 import { actuatorDocument, actuatorProblems } from "./actuator-views.ts";
 import { Actuators } from "./actuators.ts";
-import { Advice } from "./advice/advice.ts";
 import { addGenerations, releaseDevices } from "./changes.ts";
 import { type Control, controlOperations } from "./operations.ts";
-import { ruleTime } from "./rules.ts";
 import * as schemas from "./schemas.ts";
 import { ServedActuators } from "./served-actuators.ts";
 import { CONTROL_TABLES, switchTable } from "./tables.ts";
@@ -68,13 +62,9 @@ export const controlFeature: Feature<Control> = {
   problems: ({ actuators }, { use }) => actuatorProblems(actuators.all(), use(devicesFeature)),
   create(context) {
     const { use } = context;
-    const thermostats = use(thermostatsFeature);
-    const timeIn = (room: string) => ruleTime(thermostats.weekOf(room), thermostats.nowMs());
-    const isTooWarm = (room: RoomView) => needsCooling(thermostats, room);
-    const advice = context.run(new Advice(context, timeIn, isTooWarm));
     context.run({ faults: () => ruleFaults(use(roomsFeature).rules(), context) });
     context.run(new ServedActuators(context));
-    return { actuators: new Actuators(context), advice };
+    return { actuators: new Actuators(context) };
   },
 };
 

@@ -18,7 +18,7 @@ const value = v.union([finite, v.boolean()]);
 const dayPart = v.strictObject({ fromMinute: finite, toMinute: finite });
 
 /** The part of an `Rule` that says when it applies. */
-const conditionSchema = v.strictObject({
+export const conditionSchema = v.strictObject({
   kind: v.exactOptional(kind),
   above: v.exactOptional(finite),
   below: v.exactOptional(finite),
@@ -27,7 +27,7 @@ const conditionSchema = v.strictObject({
   forMs: finite,
   hysteresis: finite,
   while: v.exactOptional(v.picklist(["occupied", "empty"])),
-  hours: v.exactOptional(v.union([dayPart, v.literal("working")])),
+  hours: v.exactOptional(v.union([dayPart, v.picklist(["working", "closed"])])),
   days: v.exactOptional(list(v.picklist(RULE_DAYS))),
 });
 export type Condition = v.InferOutput<typeof conditionSchema>;

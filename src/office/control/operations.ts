@@ -15,7 +15,6 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { ActuatorView } from "./actuator-views.ts";
 import { actuatorDocument, withCurrentValue } from "./actuator-views.ts";
 import type { Actuators } from "./actuators.ts";
-import type { Advice } from "./advice/advice.ts";
 import { switchChange } from "./changes.ts";
 import { conditionOf } from "./decide.ts";
 import { replay } from "./replay.ts";
@@ -42,7 +41,6 @@ type ActuatorCall = Call<v.InferOutput<typeof ofActuator>>;
 /** The running control feature. */
 export interface Control {
   readonly actuators: Actuators;
-  readonly advice: Advice;
 }
 
 export const controlOperations: readonly Operation<Control>[] = [

@@ -1,5 +1,5 @@
 // Pure functions that evaluate the conditions of a rule: its limits, hours and occupancy. Both
-// switching (`decide.ts`) and advice (`advice/`) use them, so that a rule means the same in both.
+// switching (`decide.ts`) and alerts (`alerts/`) use them, so that a rule means the same in both.
 
 import * as v from "valibot";
 import { CLOCK_SET_S, type Millis, SECOND_MS } from "#base/time/time";
@@ -40,14 +40,6 @@ export function judge(
   // A target may be newer than the reading, so for a target we start counting now.
   const lastedMs = before?.lastedMs ?? (bounds.hangsOn === "target" ? 0 : reading.ageMs);
   return { lastedMs, state: lastedMs >= rule.forMs ? "active" : "waiting" };
-}
-
-/**
- * Whether the value is back inside the limits by at least the hysteresis. False if it's unknown.
- */
-export function isBack(rule: Rule, room: RoomFacts): boolean {
-  const reading = freshReading(rule, room);
-  return reading !== undefined && !isBeyond(boundsOf(rule, room), reading, rule.hysteresis);
 }
 
 function freshReading({ kind }: Rule, { readings }: RoomFacts) {
@@ -108,7 +100,9 @@ export function needsTime({ hours, days, quiet }: Rule): boolean {
 export function isInTime({ hours, days, quiet }: Rule, time: RuleTime): boolean {
   const { weekday, minute, isWorking } = time;
   if (quiet !== undefined && isWithin(quiet, minute)) return false;
-  if (hours === "working" ? !isWorking : hours && !isWithin(hours, minute)) return false;
+  if (typeof hours === "string" && isWorking !== (hours === "working")) return false;
+  if (typeof hours === "object" && !isWithin(hours, minute)) return false;
+
   const beganYesterday = typeof hours === "object" && minute < hours.fromMinute;
   const day = RULE_DAYS.at(beganYesterday ? weekday - 1 : weekday);
   return days === undefined || days.some((one) => one === day);

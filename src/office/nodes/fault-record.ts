@@ -22,12 +22,17 @@ const figureRecord = record({
   number: optional(real(3)),
 });
 
-export const faultRecord = record({
-  type: text(1, NAME_BYTES_MAX),
-  figures: many(nested(2, figureRecord), FIGURES_MAX),
-  /** For Pis that don't know the type yet. */
-  text: text(3, TEXT_BYTES_MAX),
-});
+/** Declares the encoding of a fault that has at most this many figures. */
+export function declareFaultRecord(figuresMax: number) {
+  return record({
+    type: text(1, NAME_BYTES_MAX),
+    figures: many(nested(2, figureRecord), figuresMax),
+    /** For Pis that don't know the type yet. */
+    text: text(3, TEXT_BYTES_MAX),
+  });
+}
+
+export const faultRecord = declareFaultRecord(FIGURES_MAX);
 export type FaultRecord = Parameters<typeof faultRecord.encode>[0];
 
 /** Long texts are cut, so that the record fits. */

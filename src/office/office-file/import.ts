@@ -41,6 +41,7 @@ import {
 } from "../rooms/targets/tables.ts";
 import { settingChanges } from "../settings/changes.ts";
 import { canBeSecret } from "../settings/secrets.ts";
+import { PROTECTIVE_RULES } from "../settings/shared/ready-rules.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
 import { convertOldFile } from "../upgrade/old-file.ts";
@@ -192,6 +193,9 @@ function changedSettings(
   // The import removes everything that `before` has and the file lacks.
   const rules = within(now.values.rules, settings.rules);
   let before = unlisted === "remove" ? within(now.values, settings) : { rules };
+  for (const name of PROTECTIVE_RULES) {
+    if (before.rules && !(name in rules)) before = withValue(before, ["rules", name], undefined);
+  }
   for (const keys of cleared) before = withValue(before, keys, valueAt(now.values, keys));
 
   return settingChanges(now, patchBetween(before, settings) ?? {}, context.random);

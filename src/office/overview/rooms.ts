@@ -1,7 +1,6 @@
 import { isSlowKind } from "#base/readings/kind";
 import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
-import { controlFeature } from "../control/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { FullRoomView, KnownRoom, LaterRoomFacts, RoomView } from "../rooms/views.ts";
 import { findDiscomforts } from "../thermostats/comfort.ts";
@@ -9,16 +8,11 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
 /** Returns a function that gives the facts of later features. It runs often: keep it cheap. */
-function factsIn(
-  { use, replica }: FeatureContext,
-  rooms: readonly RoomView[],
-): (room: RoomView) => LaterRoomFacts {
-  const adviceIn = use(controlFeature).advice.textsFor(rooms);
+function factsIn({ use, replica }: FeatureContext): (room: RoomView) => LaterRoomFacts {
   const calendars = use(calendarsFeature);
   const rules = use(roomsFeature).rules();
   const thermostats = use(thermostatsFeature);
   return (room) => ({
-    advice: adviceIn(room.room),
     calendar: calendars.stateOf(room),
     followedTargets: followedTargets(replica, rules, room),
     outOfRange: findDiscomforts(thermostats, room),
@@ -47,7 +41,7 @@ export class RoomOverview {
     const rooms = this.context.use(roomsFeature);
     const views = keys === undefined ? rooms.list() : rooms.only(keys);
 
-    const factsOf = factsIn(this.context, views);
+    const factsOf = factsIn(this.context);
     return views.map((view) => this.complete(view, factsOf(view)));
   }
 

@@ -86,7 +86,7 @@ export class Rooms implements Service {
     return label ?? this.orderNow().details.get(room)?.name ?? nameOfRoomKey(room);
   }
 
-  /** The office's rules for advice and switching, each with the key of its room. */
+  /** The office's rules, each with the key of its room. */
   rules(): readonly Rule[] {
     return this.ruleRooms.resolve(this.context.use(settingsFeature).now.rules);
   }
@@ -122,11 +122,12 @@ export class Rooms implements Service {
     return this.current.readings(this.now());
   }
 
-  /** The same for the sensors of one room. */
-  readingsIn(room: string): readonly ReadingView[] {
-    const samples = this.current.index.layout().byRoom.get(room) ?? [];
-    const readings = this.current.readings(this.now(), (sample) => samples.includes(sample));
-    return readings.filter((reading) => reading.room === room);
+  /** The same for the sensors of some rooms. */
+  readingsIn(...rooms: readonly string[]): readonly ReadingView[] {
+    const { byRoom } = this.current.index.layout();
+    const samples = new Set(rooms.flatMap((room) => byRoom.get(room) ?? []));
+    const readings = this.current.readings(this.now(), (sample) => samples.has(sample));
+    return readings.filter(({ room }) => rooms.includes(room));
   }
 
   /** The same for the device with this id. */

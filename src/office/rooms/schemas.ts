@@ -246,7 +246,6 @@ export const roomSchema = v.object({
     "The room's occupancy, or null if no sensor can detect it. `likelihood` ranges from 0 to 1.",
   ),
   window_open: described(v.boolean(), "Whether any window is open. Doors are ignored."),
-  advice: list(v.string()),
 });
 export type RoomDocument = v.InferOutput<typeof roomSchema>;
 
@@ -311,7 +310,6 @@ export function roomDocument(room: FullRoomView): RoomDocument {
       likelihood: likelihoodDocument(likelihood),
     },
     window_open: room.isWindowOpen === true,
-    advice: room.advice,
   };
 }
 

@@ -134,8 +134,6 @@ export interface RoomView extends KnownRoom {
 
 /** The facts that later features know about a room. */
 export interface LaterRoomFacts {
-  /** Texts of the advice rules that apply now. */
-  readonly advice: readonly string[];
   /** Undefined if the room has no calendar. */
   readonly calendar: CalendarNow | undefined;
   /** The kinds of target that a thermostat or a rule follows here. */

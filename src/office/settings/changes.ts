@@ -9,12 +9,13 @@ import type { SettingsDocument } from "./schemas.ts";
 import { hostFor } from "./secrets.ts";
 import { itemNoun } from "./shared/item-id.ts";
 import { leavesOf } from "./shared/leaves.ts";
-import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
+import { DEFAULT_RULES, PROTECTIVE_RULES } from "./shared/ready-rules.ts";
 import { settingsTable } from "./tables.ts";
 
 /**
  * The changes that apply a JSON Merge Patch (RFC 7396) to the settings, one for each key that gets
- * another value. A list for `rules` or `notifications` replaces all items.
+ * another value. A list for `rules` or `notifications` replaces all items, other than the
+ * `PROTECTIVE_RULES`.
  */
 export function settingChanges(
   { values, refused }: Pick<SettingsDocument, "values" | "refused">,
@@ -28,7 +29,9 @@ export function settingChanges(
     const isList = Array.isArray(given) && (key === "rules" || key === "notifications");
     if (given === null || isList) {
       const inside = stored.filter((one) => `${one}.`.startsWith(`${key}.`));
-      for (const one of inside) next.set(one, undefined);
+      const spared = isList ? PROTECTIVE_RULES.map((name) => `rules.${name}`) : [];
+      for (const one of inside) if (!spared.includes(one)) next.set(one, undefined);
+
       const items = isList ? named(given, mappingOf(values[key]), random) : {};
       for (const [one, value] of leavesOf(items, `${key}.`)) next.set(one, merged({}, value));
     } else next.set(key, merged(shown.get(key), given));
@@ -46,9 +49,9 @@ export function ruleChange(name: string, rule: object): Change {
   return settingsTable.change(`rules.${name}`, { value: rule });
 }
 
-/** Deletes a setting or a rule. The first rule exists without a row, so it is set to null. */
+/** Deletes a setting or a rule. A default rule exists without a row, so it is set to null. */
 export function settingRemoval(key: string): Change {
-  return settingsTable.change(key, key === FIRST_RULE_KEY ? { value: null } : undefined);
+  return settingsTable.change(key, DEFAULT_RULES.has(key) ? { value: null } : undefined);
 }
 
 function merged(old: unknown, given: unknown): unknown {
@@ -70,7 +73,7 @@ function named(items: readonly unknown[], old: Values, random: Random): Values {
 
   const result = Object.fromEntries(kept.flatMap((name, at) => (name ? [[name, items[at]]] : [])));
   const changed = items.filter((_, at) => kept[at] === undefined);
-  const freeNames = [...free.keys()].filter((name) => `rules.${name}` !== FIRST_RULE_KEY);
+  const freeNames = [...free.keys()].filter((name) => !DEFAULT_RULES.has(`rules.${name}`));
   for (const [noun, alike] of groupBy(changed, itemNoun)) {
     const names = freeNames.filter((name) => itemNoun(old[name]) === noun).sort();
     const isTaken = (id: string) => id in old || names.includes(id);

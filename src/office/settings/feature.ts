@@ -11,7 +11,7 @@ import { orRefuse } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
 import { settingsOperations } from "./operations.ts";
 import * as schemas from "./schemas.ts";
-import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
+import { DEFAULT_RULES } from "./shared/ready-rules.ts";
 import { SharedSettings } from "./shared-settings.ts";
 import { SETTINGS_TABLES, settingsTable } from "./tables.ts";
 
@@ -22,8 +22,8 @@ export const settingsFeature: Feature<SharedSettings> = {
   operations: settingsOperations,
   checkChanges: (changes, settings) => orRefuse(settings.check(changes)),
   defaultsOf(entryKey, settings) {
-    const rule =
-      settingsTable.keyOf(entryKey) === FIRST_RULE_KEY && settings.stored(FIRST_RULE_KEY);
+    const key = settingsTable.keyOf(entryKey) ?? "";
+    const rule = DEFAULT_RULES.has(key) && settings.stored(key);
     return rule ? { value: rule } : undefined;
   },
   create(context) {

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { messageIn } from "#base/problems/rule-message";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import { mapping } from "#base/settings/schema-values";
 import { secretHint, type Values, withValue } from "#base/settings/values";
@@ -15,7 +16,6 @@ import {
 import { fileSchema } from "#config/schema";
 import type { Rule } from "#config/shared/rule";
 import { hostFor } from "./secrets.ts";
-import { messageIn } from "./shared/ready-rules.ts";
 
 // Decides which stored settings apply. The Pi that takes a change and all Pis that read it run this
 // same code, so a Pi applies nothing that its own API would refuse.
@@ -166,9 +166,10 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
     refuse(keysIn(place), [mistakeAt(place, mistake)]);
     return [];
   });
-  const rules = keysIn("rules").map((key) =>
-    inOffice(all.get(key)?.parsed as OfficeSettings["rules"][number], settings),
-  );
+  const rules = keysIn("rules").map((key) => {
+    const rule = all.get(key)?.parsed as OfficeSettings["rules"][number];
+    return inOffice({ ...rule, id: key.slice("rules.".length) }, settings);
+  });
   return { settings: { ...settings, rules, notifications }, notificationNames, applied, refused };
 }
 
@@ -211,11 +212,12 @@ function missingDestination(
   };
 }
 
-/** Advice is in the office's language, and keeps its quiet hours unless it has hours of its own. */
+/** Translates a rule's message, and adds the quiet hours, which only hold back `info` alerts. */
 function inOffice<R extends Rule>(rule: R, { office }: OfficeSettings): R {
   const { quiet_hours: quiet, language } = office;
   const said = rule.say === undefined ? rule : { ...rule, say: messageIn(language, rule.say) };
-  return quiet === undefined || (rule.switch ?? rule.hours) ? said : { ...said, quiet };
+  const canBeQuiet = (rule.severity ?? "info") === "info" && !(rule.switch ?? rule.hours);
+  return quiet !== undefined && canBeQuiet ? { ...said, quiet } : said;
 }
 
 /** The first problems, each once. Keys that only work together share theirs. */

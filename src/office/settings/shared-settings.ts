@@ -10,15 +10,17 @@ import type { Rule } from "#config/shared/rule";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
 import { checkSetting, firstProblems, problemsText, resolve } from "./resolve.ts";
-import { FIRST_RULE_KEY } from "./shared/ready-rules.ts";
+import { DEFAULT_RULES } from "./shared/ready-rules.ts";
 import { currentSettings, settingsTable, zoneTable } from "./tables.ts";
 import { officeWeek } from "./week.ts";
 
 /** Changes within this time are reported together. */
 const NOTICE_MS = 250;
 const NO_PAST_WINDOWS =
-  "Window rules can't be simulated, because the history doesn't distinguish windows from " +
-  'doors. Try "kind: contact" with "below: 1" instead.';
+  "Rules for doors and windows can't be simulated, because the history doesn't tell them " +
+  'apart. Try "kind: contact" with "below: 1" instead.';
+const ONLY_ROOMS =
+  'A simulation uses the values of a whole room. Leave out "sensor" and "each_sensor".';
 
 /** The settings that administrators make once for the whole office. */
 export class SharedSettings implements Service {
@@ -56,7 +58,7 @@ export class SharedSettings implements Service {
     const { stored, refused } = currentSettings(this.context.replica);
     const next = new Map(stored);
     for (const { key, value } of written) {
-      if (value === undefined || (key === FIRST_RULE_KEY && value.value === null)) next.delete(key);
+      if (value === undefined || (DEFAULT_RULES.has(key) && value.value === null)) next.delete(key);
       else next.set(key, checkSetting(key, value.value, value.host));
     }
     // A key that was refused before does not stand in the way of changing others.
@@ -75,7 +77,10 @@ export class SharedSettings implements Service {
   /** Checks a rule of `rules`, for example to try it before it is used. */
   checkRule(rule: unknown): Result<Rule, WriteRefusal> {
     const { parsed, problems } = checkSetting("rules.rule", rule);
-    if (mappingOf(parsed).window) return err({ status: 422, detail: NO_PAST_WINDOWS });
+    const { window, door, sensor, eachSensor } = mappingOf(parsed);
+    if (window || door) return err({ status: 422, detail: NO_PAST_WINDOWS });
+    if (sensor || eachSensor) return err({ status: 422, detail: ONLY_ROOMS });
+
     const [first] = problems;
     if (first === undefined) return ok(parsed as Rule);
 

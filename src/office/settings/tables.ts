@@ -14,7 +14,7 @@ import {
 } from "./device-generations.ts";
 import { checkSetting, resolve, type Setting } from "./resolve.ts";
 import { canBeSecret } from "./secrets.ts";
-import { FIRST_RULE_KEY, READY_RULES } from "./shared/ready-rules.ts";
+import { DEFAULT_RULES } from "./shared/ready-rules.ts";
 
 const storedSetting = v.object({
   /** `resolve.ts` checks the key and the value, so that a Pi can say what it does not apply. */
@@ -35,7 +35,7 @@ export const settingsTable = lwwMap({
   lists: ["rooms", "nodes", "subnets"],
   log: "with value",
   hasFields: (key) => key.startsWith("rules."),
-  // The first rule exists without a row, so deleting it stores null.
+  // A default rule exists without a row, so deleting it stores null.
   isDeletion: ({ value }) => value === null,
   example: { key: "presence.away_after", value: { value: "10min" } },
 });
@@ -56,9 +56,12 @@ const settingOf = oncePer(({ key, value: { value, host } }: Row) => checkSetting
 export const currentSettings = ofTables([settingsTable, generationTable], (replica) => {
   const rows = settingsTable.rows(replica);
   const stored = new Map(rows.map((row) => [row.key, checkRow(row, replica)]));
-  const first = rows.find(({ key }) => key === FIRST_RULE_KEY);
-  if (!first) stored.set(FIRST_RULE_KEY, checkSetting(FIRST_RULE_KEY, READY_RULES.stuffy));
-  else if (first.value.value === null) stored.delete(FIRST_RULE_KEY);
+  for (const [key, rule] of DEFAULT_RULES) {
+    const row = settingsTable.get(replica, key);
+    if (row === undefined) stored.set(key, checkSetting(key, rule));
+    else if (row.value === null) stored.delete(key);
+  }
+
   return { ...resolve(stored), stored };
 });
 

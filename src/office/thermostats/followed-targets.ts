@@ -22,7 +22,7 @@ const actuatorsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
 });
 
 /**
- * The kinds of target that a thermostat, an actuator or advice follows in a room, sorted. A rule
+ * The kinds of target that a thermostat, an actuator or a rule follows in a room, sorted. A rule
  * only counts if the room measures its kind.
  */
 export function followedTargets(

@@ -9,6 +9,7 @@
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Feature, FeatureContext } from "#feature/feature";
+import { convertStoredEvents } from "./destination-events.ts";
 import { convertStoredChoices } from "./sensor-choices.ts";
 import { chosenSensorTable, modesConvertedTable } from "./tables.ts";
 import { findImplicitModes, outdatedModeChanges, storeImplicitModes } from "./thermostat-modes.ts";
@@ -21,7 +22,11 @@ export const upgradeFeature: Feature<FeatureContext> = {
   impliedChanges: (changes, { replica }) => outdatedModeChanges(changes, replica),
   create(context) {
     const modes = findImplicitModes(context.replica);
-    const steps = [convertStoredChoices, () => storeImplicitModes(context, modes)];
+    const steps = [
+      convertStoredChoices,
+      convertStoredEvents,
+      () => storeImplicitModes(context, modes),
+    ];
     context.run({ start: () => runSteps(context, steps) });
     return context;
   },

@@ -14,6 +14,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
+import { convertExportedEvents } from "./destination-events.ts";
 import { applyChoice, type PlacedDevice } from "./sensor-choices.ts";
 
 const choicesSchema = v.record(
@@ -32,6 +33,8 @@ export function convertOldFile(
   file: Record<string, unknown>,
   keptDevices: Values,
 ): ConfigMistake[] {
+  convertExportedEvents(file.notifications);
+
   const mistakes: ConfigMistake[] = [];
   const rooms: Record<string, unknown> = mappingOf(file.rooms);
   if (!isMapping(file.devices ?? {})) return mistakes;

@@ -70,7 +70,7 @@ test("no alert has English text", () => {
       { type, figures },
       { subject: { kind, id: "1", name: "1" }, room: "" },
     );
-    const text = `${texts.alert([problem])} ${texts.solved([{ ...problem, isRemoved: false }])}`;
+    const text = `${texts.alert([problem], "alert")} ${texts.solved([{ ...problem, isRemoved: false }])}`;
     const given = Object.values(figures).flatMap((one) => `${one}`.match(/[a-z]{2,}/gi) ?? []);
     assert.ok(!hasEnglish(text, given), `${type}: ${text}`);
   }

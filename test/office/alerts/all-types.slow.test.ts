@@ -39,7 +39,8 @@ test("each type has a title and a sentence in both languages, with all its figur
     for (const language of ["en", "pt"] as const) {
       const sentence = problemSentence(problem, language);
       assert.doesNotMatch(`${problemTitle(problem, language)} ${sentence}`, /[{}?]/, type);
-      for (const name of Object.keys(rules.example)) {
+      // The ID of a rule only tells its alerts apart.
+      for (const name of Object.keys(rules.example).filter((name) => name !== "rule")) {
         const other = { type, figures: { ...rules.example, [name]: "another" } };
         assert.notEqual(problemSentence(other, language), sentence, `${type} leaves out ${name}`);
       }
@@ -88,4 +89,56 @@ test("the API, ask, status and the metrics name each type while it lasts", async
     assert.deepEqual(await namedBy(problem), [false, false, false, false, false], type);
     if (rules.mayBeTransient) await office.run(TRANSIENT_MS);
   }
+});
+
+test("each type has one start time on all Pis, can be silenced, and enters the history", async (context) => {
+  let present: readonly Problem[] = [];
+  const source: Feature = { problems: () => present, create: () => true };
+  const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
+  const pi = await office.add("lab-pi", "lab");
+  await office.add("hall-pi", "hall");
+  await office.run(10 * SECOND_MS);
+
+  const readEverywhere = async (path: string) => {
+    const lists = office.pis.map((one) => one.call<AlertDocument[]>(`GET ${path}`));
+    const [first = [], ...others] = await Promise.all(lists);
+    for (const other of others) assert.deepEqual(other, first);
+    return first;
+  };
+
+  // A real rule raises the type "rule".
+  const beginMs = Math.floor(pi.context.clock.wallMs());
+  present = ALL.flatMap(([type, rules]) => (type === "rule" ? [] : exampleOf(type, rules)));
+  pi.measure(1, { kind: "leak" });
+  await office.run(2 * TRANSIENT_MS);
+  await office.add("late-pi", "hall");
+  await office.run(2 * TRANSIENT_MS);
+
+  const alerts = await readEverywhere("/v1/alerts");
+  assert.deepEqual(alerts.map(({ type }) => type).sort(), Object.keys(PROBLEM_TYPES).sort());
+  for (const { id, started_at, silenced_until } of alerts) {
+    const delayMs = Date.parse(started_at) - beginMs;
+    assert.ok(delayMs >= 0 && delayMs < 1.5 * TRANSIENT_MS, `${id} started after ${delayMs} ms`);
+    assert.equal(silenced_until, null);
+    await pi.call(`PUT /v1/silences/${encodeURIComponent(id)}`, { for: "1min", note: "Known" });
+  }
+
+  await office.run(5 * SECOND_MS);
+  const silenced = (await readEverywhere("/v1/alerts")).filter((one) => one.silenced_until);
+  assert.equal(silenced.length, alerts.length);
+
+  await office.run(60 * SECOND_MS);
+  assert.deepEqual(await readEverywhere("/v1/alerts"), alerts);
+
+  present = [];
+  pi.measure(0, { kind: "leak" });
+  await office.run(60 * SECOND_MS);
+  const summarise = ({ id, started_at }: AlertDocument) => `${id} ${started_at}`;
+  assert.deepEqual(
+    (await readEverywhere("/v1/resolved-alerts")).map(summarise).sort(),
+    alerts
+      .filter(({ severity }) => severity !== "info")
+      .map(summarise)
+      .sort(),
+  );
 });

@@ -106,7 +106,7 @@ export async function checkPoorWifi(
   const shown: string[] = [];
   while (nowS * SECOND_MS < spanMs) {
     for (let second = 0; second < POLL_S; second++) await runSecond();
-    const problems = pis.flatMap(listAt).filter(({ severity }) => severity !== "notice");
+    const problems = pis.flatMap(listAt).filter(({ severity }) => severity !== "info");
     if (problems.length > 0) shown.push(problems.map(({ text }) => text).join("\n"));
   }
   const different = [...new Set(shown)].join("\n");

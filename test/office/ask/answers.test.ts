@@ -17,7 +17,7 @@ async function answerText(question: string, view: AskView): Promise<string> {
 function office(over: Partial<AskView> = {}, readings: readonly ReadingView[] = []): AskView {
   const rooms = ["kitchen", "lab-1", "lab-2"].map((room) => {
     const measured = readings.filter((one) => one.room === room);
-    const facts = { advice: [], calendar: undefined, outOfRange: [], followedTargets: [] };
+    const facts = { calendar: undefined, outOfRange: [], followedTargets: [] };
     return { ...facts, room, readings: measured, targets: [], motion: undefined, count: undefined };
   });
   return { ...OFFICE, rooms, nodes: [], ...over };

@@ -48,7 +48,6 @@ function roomOf([room, number, values]: (typeof ROOMS)[number]): FullRoomView {
     room,
     readings,
     targets: [],
-    advice: [],
     calendar: undefined,
     followedTargets,
     outOfRange: [],
@@ -60,7 +59,6 @@ function roomOf([room, number, values]: (typeof ROOMS)[number]): FullRoomView {
 
 const STORAGE: FullRoomView = {
   room: "storage",
-  advice: [],
   calendar: undefined,
   outOfRange: [],
   followedTargets: [],

@@ -56,6 +56,7 @@ const PATCHES: Record<string, readonly unknown[]> = {
   administrator: [{ name: "A" }, { name: "B" }, { created: { name: "C" } }],
   password: [{ hash: "hush-a" }, { hash: "hush-b" }],
   "plan-picture": [{ id: "b" }, { id: "c" }],
+  silence: [{ untilMs: 1_900_000_000_000 }, { untilMs: 1_950_000_000_000 }],
   update: [{ version: "9.0.0" }, { version: "9.0.1" }],
 };
 

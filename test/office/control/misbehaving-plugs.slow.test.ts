@@ -29,7 +29,7 @@ for (const model of MODELS) {
     assert.deepEqual([state, reason.type], ["off", "tripped"]);
     assert.match(problem ?? "", problemPattern("plug-tripped", { protection: "overload" }));
     const alerts = await desk.call<AlertDocument[]>("GET /v1/alerts");
-    const failures = alerts.filter(({ severity }) => severity === "failure");
+    const failures = alerts.filter(({ severity }) => severity === "warning");
     assert.deepEqual(
       failures.map(({ id, text }) => [id, text]),
       [["device/heater/plug-tripped", problem]],

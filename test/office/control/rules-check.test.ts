@@ -7,6 +7,7 @@ import { RULE_DAYS } from "#config/shared/rule";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { SwitchEventDocument } from "#office/control/schemas";
 import { thermostatTable } from "#office/rooms/targets/tables";
+import { readRuleMessages } from "#test/support/rule-alerts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { faultsOf } from "../../support/problems.ts";
 
@@ -75,10 +76,9 @@ test("a light keeps its days in the office's zone, its room's hours and holidays
 test("a new office says to open a window after five minutes of stuffy air", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-0", "lab");
-  const advice = async () => (await pi.call<{ advice: string[] }>("GET /v1/rooms/lab")).advice;
   pi.measure(1_200, { kind: "co2" });
   await office.run(290_000);
-  assert.deepEqual(await advice(), []);
+  assert.deepEqual(await readRuleMessages(pi, "lab"), []);
   await office.run(20_000);
-  assert.deepEqual(await advice(), [textsIn("en", "rule-messages")("stuffy")]);
+  assert.deepEqual(await readRuleMessages(pi, "lab"), [textsIn("en", "rule-messages")("stuffy")]);
 });

@@ -8,6 +8,7 @@ import { keysAsWritten, RENAMED_KEYS, renameOldKeys } from "#config/renamed-keys
 import { Refused } from "#feature/operation";
 import { changedFields } from "#mesh/protocol/crdt/remove-wins-map";
 import type { ImportedChange } from "#office/office-file/schemas";
+import { PROTECTIVE } from "../../support/default-rules.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
 /** "watercooler settings export" of version 0.4.0 printed this file. Don't edit it. */
@@ -28,14 +29,19 @@ const UNCHANGED = { changed: false, changes: [] };
 /** The same file, as this version exports it. */
 const WITH_NEW_KEYS = structuredClone(EXPORTED);
 renameOldKeys(WITH_NEW_KEYS);
+Object.assign(Object(WITH_NEW_KEYS.rules), PROTECTIVE);
+Object(WITH_NEW_KEYS.notifications).facilities.events = ["critical", "warning", "report"];
 delete Object(WITH_NEW_KEYS.rooms).lab.sensors;
 Object(valueAt(WITH_NEW_KEYS, ["devices", "board"])).counts_for_room = { temperature: false };
 
 /** For each renamed key, a value that the exported file does not have yet. */
 const NEW_VALUES: Record<keyof typeof RENAMED_KEYS, unknown> = {
-  advice: { ...mappingOf(EXPORTED.advice), dry: { kind: "humidity", below: 30, say: "Dry air." } },
+  advice: {
+    ...mappingOf(WITH_NEW_KEYS.rules),
+    dry: { kind: "humidity", below: 30, say: "Dry air." },
+  },
   announce: { ...mappingOf(WITH_NEW_KEYS.notifications), broker: { to: "mqtt", topic: "news" } },
-  "notifications.*.gets": ["alerts"],
+  "notifications.*.gets": ["warning"],
   "office.degrees": "F",
   "office.quiet": "22:00-07:00",
   "neighbours.probe": false,

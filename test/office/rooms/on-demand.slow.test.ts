@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { calendarTable } from "#office/calendars/tables";
 import { deviceTable } from "#office/devices/tables";
+import { readRuleMessages } from "#test/support/rule-alerts";
 import "#firmware-bridge/mqtt/sensor";
 import { PROBLEM_TYPES } from "#base/problems/problem-types";
 import { err } from "#base/result";
@@ -12,12 +13,10 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { calendarsFeature } from "#office/calendars/feature";
-import { controlFeature } from "#office/control/feature";
 import { switchTable } from "#office/control/tables";
 import { officeDevices } from "#office/devices/devices";
 import { urgentlyChangedRooms } from "#office/overview/changed-rooms";
 import { roomsFeature } from "#office/rooms/feature";
-import type { RoomDocument } from "#office/rooms/schemas";
 import { meshOf } from "#test/integrations/chat-office";
 import { announceZigbee, ZIGBEE_MODELS, zigbeeId } from "#test/support/fakes/zigbee";
 import { MemoryOffice, type MemoryPi } from "#test/support/memory-office";
@@ -28,7 +27,7 @@ const EVERY_MS = 10 * SECOND_MS;
 const computations = (pi: MemoryPi) => pi.use(roomsFeature).current.computations;
 
 /**
- * Four Pis with everything that reads rooms: advice that applies, a stale sensor, a failing
+ * Four Pis with everything that reads rooms: a rule that fires, a stale sensor, a failing
  * calendar, and a shared heater on the Pi that `heats`. The first Pi announces the `events`.
  */
 async function busyOffice(context: TestContext, events: string[]) {
@@ -36,7 +35,6 @@ async function busyOffice(context: TestContext, events: string[]) {
   const byId = office.pis.toSorted((left, right) => (left.host.id < right.host.id ? -1 : 1));
   const [first, heats, ...idle] = byId as [MemoryPi, MemoryPi, MemoryPi, MemoryPi];
   for (const pi of office.pis) {
-    Reflect.deleteProperty(pi.use(controlFeature).advice, "states");
     pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
   }
 
@@ -59,7 +57,12 @@ async function busyOffice(context: TestContext, events: string[]) {
 }
 
 test("a Pi without a reader, an actuator or an announcing job computes no room", async (context) => {
-  const { first, idle, run, texts } = await busyOffice(context, ["advice", "alerts", "report"]);
+  const { first, idle, run, texts } = await busyOffice(context, [
+    "critical",
+    "warning",
+    "info",
+    "report",
+  ]);
   await run(10 * MINUTE_MS);
 
   assert.deepEqual(idle.map(computations), [0, 0]);
@@ -67,14 +70,14 @@ test("a Pi without a reader, an actuator or an announcing job computes no room",
   assert.equal(texts.filter((text) => text.includes(STUFFY.say)).length, 1);
 });
 
-test("the first reader of an idle Pi sees the advice and the problems at once", async (context) => {
+test("the first reader of an idle Pi sees all alerts at once", async (context) => {
   const { first, run } = await busyOffice(context, ["report"]);
   await run(10 * MINUTE_MS);
   assert.equal(computations(first), 0);
 
-  const room = await first.call<RoomDocument>("GET /v1/rooms/room-4");
-  assert.deepEqual(room.advice, [STUFFY.say]);
+  await first.call("GET /v1/rooms/room-4");
   assert.equal(computations(first), 1);
+  assert.deepEqual(await readRuleMessages(first, "room-4"), [STUFFY.say]);
 
   const alerts = await first.call<AlertDocument[]>("GET /v1/alerts");
   assert.ok(alerts.some(({ id }) => id === "room/attic/room-silent"));
@@ -86,10 +89,10 @@ test("the announcer needs no other rooms than those with a thermostat", () => {
   );
 
   // Thermometers that disagree are listed for every room, but only announced where they control
-  // heating or cooling.
+  // heating or cooling. Rules are evaluated without computing a room.
   assert.deepEqual(
     announced.map(([type]) => type),
-    ["thermostat-paused", "thermometers-disagree"],
+    ["rule", "thermostat-paused", "thermometers-disagree"],
   );
 });
 
@@ -179,31 +182,31 @@ test("a Pi that restarts signs its settings again, which computes nothing", asyn
   assert.equal(officeDevices(reader.context.replica), before);
 });
 
-test("advice follows the room's value on every Pi, if its sensors disagree", async (context) => {
+test("a rule follows the room's value on every Pi, if its sensors disagree", async (context) => {
   const { office } = await meshOf(context, 3, ["report"]);
   const [sender, ...readers] = office.pis as [MemoryPi, MemoryPi, MemoryPi];
   await sender.call("PUT /v1/rules/stuffy", { ...STUFFY, hysteresis: 100 });
 
-  const adviceAfter = async (spanMs: number, co2: number) => {
+  const countAlertsAfter = async (spanMs: number, co2: number) => {
     for (let round = 0; round < spanMs / EVERY_MS; round++) {
       sender.measureAll({ co2: 1_200 }, { room: "hall", sensor: "east", everyMs: EVERY_MS });
       sender.measureAll({ co2 }, { room: "hall", sensor: "west", everyMs: EVERY_MS });
       await office.run(EVERY_MS);
     }
 
-    const rooms = readers.map((pi) => pi.call<RoomDocument>("GET /v1/rooms/hall"));
-    return (await Promise.all(rooms)).map(({ advice }) => advice.length);
+    const rooms = readers.map((pi) => readRuleMessages(pi, "hall"));
+    return (await Promise.all(rooms)).map((messages) => messages.length);
   };
 
-  assert.deepEqual(await adviceAfter(6 * MINUTE_MS, 700), [0, 0]);
-  assert.deepEqual(await adviceAfter(MINUTE_MS, 900), [0, 0]);
-  assert.deepEqual(await adviceAfter(5 * MINUTE_MS, 900), [1, 1]);
-  assert.deepEqual(await adviceAfter(MINUTE_MS, 700), [1, 1]);
-  assert.deepEqual(await adviceAfter(MINUTE_MS, 500), [0, 0]);
+  assert.deepEqual(await countAlertsAfter(6 * MINUTE_MS, 700), [0, 0]);
+  assert.deepEqual(await countAlertsAfter(MINUTE_MS, 900), [0, 0]);
+  assert.deepEqual(await countAlertsAfter(5 * MINUTE_MS, 900), [1, 1]);
+  assert.deepEqual(await countAlertsAfter(MINUTE_MS, 700), [1, 1]);
+  assert.deepEqual(await countAlertsAfter(MINUTE_MS, 500), [0, 0]);
 });
 
 test("a paused thermostat is not called solved while Pis restart in turn", async (context) => {
-  const { office, texts } = await meshOf(context, 3, ["alerts"]);
+  const { office, texts } = await meshOf(context, 3, ["critical", "warning"]);
   const byId = office.pis.toSorted((left, right) => (left.host.id < right.host.id ? -1 : 1));
   const [announcer, heats, other] = byId as [MemoryPi, MemoryPi, MemoryPi];
   const heater = { name: "heater", kind: "heating", platform: "relay", pin: 17 };

@@ -8,6 +8,7 @@ import { placeTable } from "#office/rooms/tables";
 import { thermostatTable } from "#office/rooms/targets/tables";
 import { settingsFeature } from "#office/settings/feature";
 import { comfortChanges } from "#office/thermostats/changes";
+import { withoutProtective } from "../../support/default-rules.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const VISITOR = { ip: "192.0.2.77" };
@@ -136,7 +137,7 @@ test("the rules for a deleted room go with it, and the others stay", async (cont
     ],
   });
   await pi.change([{ key: "setting/rules.stuffy", value: { value: { ...rule, room: "attic" } } }]);
-  const ruled = () => pi.use(settingsFeature).now.rules.map(({ room }) => room);
+  const ruled = () => withoutProtective(pi.use(settingsFeature).now.rules).map(({ room }) => room);
   assert.deepEqual(ruled().sort(), ["attic", "attic", "lab"]);
 
   await pi.call("DELETE /v1/rooms/attic");

@@ -7,6 +7,7 @@ import { SCHEMA_BY_KEY } from "#config/office-schema";
 import type { Rule } from "#config/shared/rule";
 import { checkSetting, resolve } from "#office/settings/resolve";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { PROTECTIVE, withoutProtective } from "../../support/default-rules.ts";
 import { SettingsPi } from "./settings-pi.ts";
 
 function applied(yaml: string) {
@@ -25,7 +26,10 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ["rules: [{ kind: temperature, below: 7, switch: heating }]", /switch: "heating" .*thermostat/],
   ["rules: [{ kind: temperature, above: 24, switch: cooling }]", /switch: "cooling" .*thermostat/],
   ["rules: [{ days: [], switch: light }]", /at least one day/],
-  ["rules: [{ window: open, switch: light }]", /combine "window" with "kind" or "switch"/],
+  [
+    "rules: [{ window: open, switch: light }]",
+    /combine "door" or "window" with "kind" or "switch"/,
+  ],
   ["rules: [{ kind: co2 }]", /it must be a rule with "say", "switch" or both/],
   ["rules: [{ kind: co2, above: '24,5', say: x }]", /it must be a number; write 24\.5$/],
   ["rules: [{ kind: co2, above: 21°C, say: x }]", /it must be a number; write 21$/],
@@ -148,11 +152,14 @@ occupancy: { half_life: 10min, reset: "" }
   assert.deepEqual(config.occupancy, { halfLifeMs: 600_000, resetMinute: undefined });
   const night = { fromMinute: 1_350, toMinute: 420 };
   const lab = { kind: "co2", room: "lab", above: 1_000, hysteresis: 100, say: "Open two" };
-  assert.deepEqual(config.rules, [
-    { ...window, forMs: 0, hysteresis: 0 },
-    { ...lab, forMs: 300_000, hours: night },
-    { ...relativeRule, forMs: 0, hysteresis: 0 },
-  ]);
+  assert.deepEqual(
+    withoutProtective(config.rules).map(({ id: _, ...rule }) => rule),
+    [
+      { ...window, forMs: 0, hysteresis: 0 },
+      { ...lab, forMs: 300_000, hours: night },
+      { ...relativeRule, forMs: 0, hysteresis: 0 },
+    ],
+  );
 });
 
 test("the office's quiet hours apply to rules without hours of their own", () => {
@@ -160,7 +167,7 @@ test("the office's quiet hours apply to rules without hours of their own", () =>
   const { rules } = applied(`office: { quiet_hours: 22:00-07:00 }
 rules: [{ ${rule} }, { ${rule}, hours: 01:00-02:00 }]`);
   assert.deepEqual(
-    rules.map(({ quiet }: Rule) => quiet?.fromMinute),
+    withoutProtective(rules).map(({ quiet }: Rule) => quiet?.fromMinute),
     [22 * 60, undefined],
   );
 });
@@ -196,7 +203,7 @@ chat:
     token: "T",
     intervalMs: 60_000,
   });
-  const all = { events: ["advice", "alerts"], rooms: [], kinds: [] };
+  const all = { events: ["critical", "warning", "info"], rooms: [], kinds: [] };
   const topic = "watercooler/notifications/{room}";
   const hook = { url: "https://example.com/hook", secret: "s" };
   assert.deepEqual(notifications, [
@@ -240,7 +247,7 @@ test("signed keys that no Pi should have carried name no file, and are listed un
     pi.change({ key: `setting/${key}`, value: { value } }, 0);
   }
   assert.deepEqual(pi.view().values, {
-    rules: { stuffy: READY_RULES.stuffy },
+    rules: { ...PROTECTIVE, stuffy: READY_RULES.stuffy },
     influx: { url, database: "x" },
   });
   assert.doesNotMatch(JSON.stringify(pi.settings.now), /identity|PATH/);

@@ -3,9 +3,10 @@ import test, { type TestContext } from "node:test";
 import { settingsFeature } from "#office/settings/feature";
 import type { RuleDocument, SettingsDocument } from "#office/settings/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { PROTECTIVE } from "../../support/default-rules.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-const DEFAULTS = { rules: { stuffy: READY_RULES.stuffy } };
+const DEFAULTS = { rules: { ...PROTECTIVE, stuffy: READY_RULES.stuffy } };
 const MQTT = { url: "mqtt://broker", username: "pi", password: "hush-hush" };
 const RULE = { kind: "co2", above: 1_200, say: "Please open a window." };
 const VISITOR = { ip: "192.0.2.77" };
@@ -96,7 +97,7 @@ test("a rule is added, replaced and deleted, and so is the default rule", async 
 
   const rule = { kind: "co2", below: 300, say: "Check the sensor." };
   await pi.call(`PUT /v1/rules/${id}`, rule);
-  await pi.call("DELETE /v1/rules/stuffy");
+  for (const name of Object.keys(DEFAULTS.rules)) await pi.call(`DELETE /v1/rules/${name}`);
   assert.deepEqual(await pi.call("GET /v1/rules"), [{ id, rule }]);
 
   await pi.call(`DELETE /v1/rules/${id}`);

@@ -6,6 +6,7 @@ import test from "node:test";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { PROGRAM } from "../../support/cli-harness.ts";
+import { PROTECTIVE } from "../../support/default-rules.ts";
 import type { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
@@ -31,7 +32,7 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   ]);
   await office.agreed();
   assert.deepEqual((await shown(lab))?.values, {
-    rules: { stuffy: READY_RULES.stuffy },
+    rules: { ...PROTECTIVE, stuffy: READY_RULES.stuffy },
     occupancy: { half_life: "1min", reset: "05:00" },
     presence: { away_after: "5min" },
   });

@@ -6,6 +6,7 @@ import { patchBetween, type Values } from "#base/settings/values";
 import { settingsFeature } from "#office/settings/feature";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { settingsDocument } from "#office/settings/view";
+import { PROTECTIVE, withoutProtective } from "../../support/default-rules.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { meet } from "../../support/office-site.ts";
 import { faultsOf } from "../../support/problems.ts";
@@ -30,7 +31,7 @@ test("changes of different keys on both sides of a partition all apply", () => {
   meet([lab, hall], 2);
   assert.deepEqual(lab.view(), hall.view());
   assert.deepEqual(lab.view().values, {
-    rules: { hall: AIR, lab: { ...AIR, room: "lab" }, stuffy },
+    rules: { hall: AIR, lab: { ...AIR, room: "lab" }, ...PROTECTIVE, stuffy },
     occupancy: { half_life: "1min", reset: "05:00" },
     presence: { away_after: "5min" },
   });
@@ -38,9 +39,10 @@ test("changes of different keys on both sides of a partition all apply", () => {
   assert.equal(lab.settings.now, lab.settings.now, "the same object until something changes");
 });
 
-test("a new office has advice for stuffy air, which can be changed and removed like any rule", () => {
+test("a new office has a rule for stuffy air, which can be changed and removed like any rule", () => {
   const [lab, hall] = twoPis();
-  const rules = () => hall.settings.now.rules.map(({ above, say }) => [above, say]);
+  const rules = () =>
+    withoutProtective(hall.settings.now.rules).map(({ above, say }) => [above, say]);
   const after = (patch: Values, round: number) => {
     lab.set(patch);
     meet([lab, hall], round);
@@ -52,8 +54,9 @@ test("a new office has advice for stuffy air, which can be changed and removed l
   assert.deepEqual(after({ office: { language: "pt" } }, 1), [[1_000, inPortuguese]]);
   assert.deepEqual(after({ rules: { stuffy: { above: 900 } } }, 2), [[900, inPortuguese]]);
   assert.deepEqual(after({ rules: { stuffy: null } }, 3), []);
-  assert.deepEqual([hall.view().values.rules, hall.view().refused], [undefined, []]);
-  assert.equal(after({ rules: READY_RULES }, 4).length, Object.keys(READY_RULES).length);
+  assert.deepEqual([hall.view().values.rules, hall.view().refused], [PROTECTIVE, []]);
+  after({ rules: READY_RULES }, 4);
+  assert.equal(hall.settings.now.rules.length, Object.keys(READY_RULES).length);
 });
 
 test("a patch that removes the last rule leaves a rule that came meanwhile", () => {
@@ -68,14 +71,14 @@ test("with rules for 200 rooms, a change writes only its own rule", () => {
   ]).flat();
   pi.set({ rules, presence: { away_after: "5min" } });
   assert.deepEqual(
-    pi.settings.now.rules.map(({ room }) => room),
+    withoutProtective(pi.settings.now.rules).map(({ room }) => room),
     rules.map(({ room }) => room),
   );
   pi.written.length = 0;
   pi.set({ rules: [{ ...AIR, above: 800 }, ...rules.slice(1)], presence: null });
   assert.equal(pi.written.length, 2, "the rule, and presence");
   assert.deepEqual(Object.keys(pi.view().values), ["rules"]);
-  assert.equal(pi.settings.now.rules.length, 400);
+  assert.equal(withoutProtective(pi.settings.now.rules).length, 400);
 });
 
 test("keys that are right alone but not together are named, and can be repaired", () => {
@@ -84,7 +87,10 @@ test("keys that are right alone but not together are named, and can be repaired"
   hall.set({ influx: { database: "b" } });
   meet([lab, hall], 1);
   assert.equal(lab.settings.now.influx.url, "");
-  assert.deepEqual(lab.view().values, { rules: { stuffy }, presence: { away_after: "5min" } });
+  assert.deepEqual(lab.view().values, {
+    rules: { ...PROTECTIVE, stuffy },
+    presence: { away_after: "5min" },
+  });
   assert.deepEqual(faultsOf(lab.settings.faults(), "settings-refused"), [
     fault("settings-refused", { keys: "influx.bucket (+2)" }),
   ]);
@@ -117,7 +123,7 @@ test("a secret is never shown, and goes only to the host that it was entered for
   assert.match(lab.refusal({ influx: { token: "(set)" } }), /no longer stored/);
   lab.set({ notifications: { hook: { rooms: ["lab"] } } });
   assert.deepEqual(lab.settings.now.notifications, [
-    { ...hook, rooms: ["lab"], kinds: [], events: ["advice", "alerts"] },
+    { ...hook, rooms: ["lab"], kinds: [], events: ["critical", "warning", "info"] },
   ]);
 
   // A Pi carries a new address without checking it.
@@ -156,7 +162,7 @@ test("only administrators see the settings of integrations", () => {
   pi.set({ presence, mqtt: BROKER, influx: { url: "http://db/hush", bucket: "b" } });
   pi.change({ key: "setting/chat.slack.channel", value: { value: "#hush" } }, 1);
   const { values, ...rest } = settingsDocument(pi.replica, "other");
-  assert.deepEqual(values, { rules: { stuffy }, presence });
+  assert.deepEqual(values, { rules: { ...PROTECTIVE, stuffy }, presence });
   assert.doesNotMatch(JSON.stringify([rest, pi.settings.faults()]), /hush|broker/);
 });
 
@@ -176,7 +182,7 @@ test("many entries from another Pi are reported together, and soon", async (cont
   await office.run(10_000);
   const settings = lab.context.use(settingsFeature);
   const counts: number[] = [];
-  settings.subscribe(() => counts.push(settings.now.rules.length));
+  settings.subscribe(() => counts.push(withoutProtective(settings.now.rules).length));
   for (let at = 0; at < 50; at++) {
     await hall.setOffice({ rules: { [`rule-${at}`]: AIR } });
     await office.run(20);

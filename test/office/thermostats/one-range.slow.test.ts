@@ -10,6 +10,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import { thermostatTable } from "#office/rooms/targets/tables";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { MemoryOffice } from "../../support/memory-office.ts";
+import { readRuleMessages } from "../../support/rule-alerts.ts";
 import { en } from "../ask/answer-patterns.ts";
 import { reportOf } from "../report/ask-report.ts";
 
@@ -85,8 +86,8 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   const uncomfortable = en("roomNotFine", { qualities: /(hot|cold|stuffy).*/ });
   assert.equal(uncomfortable.test(await ask("is the lab comfortable")), found.length > 0);
 
-  const { advice } = await pi.call<RoomDocument>("GET /v1/rooms/lab");
-  const hasAdvice = advice.includes(READY_RULES.ac.say);
+  const messages = await readRuleMessages(pi, "lab");
+  const hasAdvice = messages.includes(READY_RULES.ac.say);
   assert.equal((await ask("lab temp")).includes(READY_RULES.ac.say), hasAdvice);
   assert.ok(!hasAdvice || found.includes("warm"));
   return [...found, ...(hasAdvice ? ["AC"] : [])].join(" ");

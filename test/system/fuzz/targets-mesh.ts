@@ -132,7 +132,6 @@ const office: FuzzTarget = {
       rooms.map((room) =>
         roomDocument({
           ...room,
-          advice: [],
           calendar: undefined,
           outOfRange: [],
           followedTargets: [],

@@ -50,7 +50,11 @@ export async function setUp(building: Building) {
   const atDoor = { ...wireless, name: "door", mac: building.atDoor.mac };
   const settings = {
     notifications: [
-      { to: "webhook", url: await building.openChannel(), events: ["alerts", "report"] },
+      {
+        to: "webhook",
+        url: await building.openChannel(),
+        events: ["critical", "warning", "report"],
+      },
     ],
     neighbours: { allow_scans: false },
     presence: { away_after: "90min" },

@@ -1,10 +1,14 @@
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
+import { list } from "#feature/fields";
+import { alertSchema } from "#office/alerts/schemas";
+import { findRuleAlerts } from "#office/alerts/shared/room-alerts";
 import { feedCheckSchema } from "#office/calendars/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { Cli } from "../../cli.ts";
 import { ago, quantity, roomTitle } from "../../format.ts";
+import { problemLine } from "../../problem-line.ts";
 import { readLine } from "../../prompt.ts";
 import { presentName, typedRoom } from "../../room-names.ts";
 
@@ -60,7 +64,12 @@ async function changeAndShow(cli: Cli, path: string, options: RoomOptions): Prom
 async function show(cli: Cli, path: string, document: unknown): Promise<void> {
   if (cli.json) return cli.printJson(document);
   const degrees = await cli.degrees();
-  cli.stdout(describe(cli, cli.api.checked(path, document, roomSchema), degrees));
+  const shown = cli.api.checked(path, document, roomSchema);
+  cli.stdout(describe(cli, shown, degrees));
+
+  const alerts = findRuleAlerts(await cli.api.get("/v1/alerts", list(alertSchema)), shown.room);
+  const lines = alerts.map((alert) => `${problemLine(alert, degrees)}\n`);
+  if (lines.length > 0) cli.stdout(`\n${lines.join("")}`);
 }
 
 /** Asks for the address, which is a secret, and lets the Pi try it. */
@@ -80,7 +89,6 @@ function describe(cli: Cli, one: RoomDocument, degrees: Degrees): string {
     `${roomTitle({ room: one.room, name: one.name })}${placeText(one)}${occupancyText(one)}\n`,
     hasReadings ? readingTable(cli, one, degrees) : "No readings yet.\n",
   ];
-  if (one.advice.length > 0) parts.push(one.advice.map((text) => `${text}\n`).join(""));
   return parts.join("\n");
 }
 

@@ -62,6 +62,8 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     words.say(deleted ? "plan-removed" : "plan", { room: words.reader.room(first) }),
   "plan-picture": ({ deleted, now, old }, words) =>
     words.say(deleted ? "picture-removed" : "picture", { floor: textOf(now.floor ?? old.floor) }),
+  silence: ({ deleted, now, old }, words) =>
+    words.say(deleted ? "silence-removed" : "silence", { title: textOf(now.title ?? old.title) }),
   "plan-picture-part": () => [],
   calendar: ({ first, deleted }, words) =>
     words.say(deleted ? "calendar-removed" : "calendar", { room: words.reader.room(first) }),

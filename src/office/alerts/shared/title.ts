@@ -2,12 +2,16 @@ import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import type { Problem } from "#base/problems/problem";
 import { isProblemType } from "#base/problems/problem-types";
+import { messageIn } from "#base/problems/rule-message";
+import { withoutFullStop } from "#base/problems/sentence";
 
 /** Names a problem in a few words, such as "hall-pi is offline". */
 export function problemTitle(
-  { type, subject, text }: Pick<Problem, "type" | "subject" | "text">,
+  { type, subject, text, figures }: Pick<Problem, "type" | "subject" | "text" | "figures">,
   language: LanguageCode,
 ): string {
   if (!isProblemType(type)) return `${subject.name}: ${text}`;
-  return textsIn(language, "problem-titles")(type, { name: subject.name });
+
+  const say = type === "rule" && withoutFullStop(messageIn(language, String(figures.say)));
+  return textsIn(language, "problem-titles")(type, { name: subject.name, say });
 }

@@ -1,7 +1,8 @@
+import { messageIn } from "#base/problems/rule-message";
 import { KINDS, type Kind, ROOM_KINDS } from "#base/readings/kind";
+import { findRuleAlerts } from "../../alerts/shared/room-alerts.ts";
 import type { NodeView } from "../../nodes/nodes.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
-import { messageIn } from "../../settings/shared/ready-rules.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { isSo, isUnrated, ratingOf } from "./comfort.ts";
@@ -15,7 +16,7 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
   const { kind, where, is, isRated = false } = asked;
   if (where.scope === "rooms") {
     return where.rooms.map((room) =>
-      withAdvice(view, phrasing, room, answerInRoom(view, phrasing, room, asked)),
+      withAlerts(view, phrasing, room, answerInRoom(view, phrasing, room, asked)),
     );
   }
   const fresh = freshReadings(view, kind);
@@ -74,10 +75,10 @@ function answerInRoom(view: AskView, phrasing: Phrasing, room: string, asked: Of
   };
 }
 
-/** Adds the advice of the room's card. */
-function withAdvice(view: AskView, { language }: Phrasing, room: string, line: AnswerLine) {
-  const { advice = [] } = view.rooms.find((one) => one.room === room) ?? {};
-  const texts = advice.map((text) => messageIn(language.name, text));
+/** Adds the messages of the rules that apply in the room, as its card does. */
+function withAlerts(view: AskView, { language }: Phrasing, room: string, line: AnswerLine) {
+  const alerts = findRuleAlerts(view.problems, room);
+  const texts = new Set(alerts.map(({ figures }) => messageIn(language.name, String(figures.say))));
   return { ...line, text: [line.text, ...texts].join(" ") };
 }
 
@@ -213,7 +214,7 @@ export const answerRoom: Answering<"room"> = (
       const missing = (kinds ?? []).filter((kind) => !fresh.some((one) => one.kind === kind));
       const why = where.scope === "rooms" ? missing : [];
       return [
-        withAdvice(view, phrasing, room, lineOf(text, fresh)),
+        withAlerts(view, phrasing, room, lineOf(text, fresh)),
         ...why.map((kind) => kindInRoom(view, phrasing, room, kind)),
       ];
     }

@@ -1,13 +1,38 @@
-// The rules that the page offers, as people write them. Each office begins with `stuffy`.
+// The ready-made rules, as people write them. Every office has some, and the page offers the rest.
 
-import { LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 
-const ADVICE = ["stuffy", "warm", "ac", "dry", "humid", "window"] as const;
 const english = textsIn("en", "rule-messages");
 
-/** The limits are usual advice for offices. The times are guesses. */
+/** A room's value is a median, which would hide the one sensor that is next to the trouble. */
+const DANGEROUS_TEMPERATURE = {
+  kind: "temperature",
+  each_sensor: true,
+  for: "2min",
+  hysteresis: 1,
+  severity: "critical",
+} as const;
+const LEFT_OPEN = { for: "10min", hours: "closed", while: "empty", severity: "warning" } as const;
+const TOO_WARM = { kind: "temperature", hysteresis: 1, severity: "warning" } as const;
+
+/** The limits are the usual recommendations for offices. The times are guesses. */
 export const READY_RULES = {
+  // Thermostats start their frost protection at 7 °C, so this only fires if that has failed.
+  frost: { ...DANGEROUS_TEMPERATURE, below: 5, say: english("frost") },
+  overheating: { ...DANGEROUS_TEMPERATURE, above: 38, say: english("overheating") },
+  leak: { kind: "leak", above: 0, each_sensor: true, severity: "critical", say: english("leak") },
+  "door-left-open": { door: "open", ...LEFT_OPEN, say: english("door-left-open") },
+  "window-left-open": { window: "open", ...LEFT_OPEN, say: english("window-left-open") },
+  motion: {
+    kind: "motion",
+    above: 0,
+    hours: "closed",
+    severity: "warning",
+    say: english("motion"),
+  },
+  // The person who adds one of these two chooses its room or its sensor.
+  "server-room": { ...TOO_WARM, above: 28, for: "5min", say: english("server-room") },
+  fridge: { ...TOO_WARM, above: 8, for: "30min", say: english("fridge") },
   stuffy: { kind: "co2", above: 1_000, for: "5min", hysteresis: 100, say: english("stuffy") },
   warm: { kind: "temperature", above: 26, for: "15min", hysteresis: 1, say: english("warm") },
   ac: {
@@ -25,15 +50,13 @@ export const READY_RULES = {
   fan: { kind: "co2", above: 900, hysteresis: 200, switch: "ventilation" },
 } as const;
 
-/** This rule applies until an administrator stores another one for its key, or null. */
-export const FIRST_RULE_KEY = "rules.stuffy";
+/**
+ * The rules that protect the building. Replacing the list of rules doesn't delete them, because the
+ * list may have been written before they existed.
+ */
+export const PROTECTIVE_RULES = ["frost", "overheating", "leak"] as const;
 
-/** Translates the advice of a ready rule. Other texts stay as people wrote them. */
-export function messageIn(language: LanguageCode | undefined, text: string): string {
-  if (language === undefined) return text;
-
-  const ready = ADVICE.find((name) =>
-    LANGUAGE_CODES.some((code) => textsIn(code, "rule-messages")(name) === text),
-  );
-  return ready === undefined ? text : textsIn(language, "rule-messages")(ready);
-}
+/** These apply until an administrator stores another rule under the same key, or null. */
+export const DEFAULT_RULES: ReadonlyMap<string, object> = new Map(
+  [...PROTECTIVE_RULES, "stuffy" as const].map((name) => [`rules.${name}`, READY_RULES[name]]),
+);

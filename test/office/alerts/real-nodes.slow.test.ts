@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import type { AlertDocument } from "#office/alerts/schemas";
+import { findRuleAlerts } from "#office/alerts/shared/room-alerts";
 import type { RoomDocument } from "#office/rooms/schemas";
+import type { NodeProcess } from "../../support/node-process.ts";
 import { threeRooms } from "../../support/three-rooms.ts";
 import { until } from "../../support/until.ts";
 
@@ -16,7 +19,14 @@ function notNow(): string {
   return `${from}-${to}`;
 }
 
-test("every node shows a room's advice, until it no longer applies", async (context) => {
+async function readMessages(node: NodeProcess, room: string): Promise<string[]> {
+  const alerts = (await node.get<AlertDocument[]>("/v1/alerts")) ?? [];
+  return findRuleAlerts(alerts, room)
+    .map(({ text }) => text)
+    .sort();
+}
+
+test("every node shows a rule's alert, until it no longer applies", async (context) => {
   const rule = { kind: "temperature", room: "kitchen", above: 24, hysteresis: 0.5, say: SAY };
   const relativeRule = { kind: "temperature", room: "kitchen", above_target: 1.5, hysteresis: 0.5 };
   const warm = "Warmer than you wanted it.";
@@ -24,14 +34,15 @@ test("every node shows a room's advice, until it no longer applies", async (cont
   const dry = { kind: "humidity", room: "kitchen", below: 30, for: "2s", say: "Water the plants." };
   const rules = [rule, { ...relativeRule, say: warm }, later, dry];
   const { nodes, push } = await threeRooms(context, {}, { rules, office: { time_zone: "UTC" } });
-  const adviceShown = (value: number, expected: readonly string[]) =>
+  const waitForMessages = (value: number, expected: readonly string[]) =>
     until(`${value}: ${expected}`, async () => {
       const rooms = await Promise.all(
         nodes.map((node) => node.get<RoomDocument>("/v1/rooms/kitchen")),
       );
-      return rooms.every(
-        (room) =>
-          room?.readings.temperature?.value === value && room.advice.join() === expected.join(),
+      const messages = await Promise.all(nodes.map((node) => readMessages(node, "kitchen")));
+      return (
+        rooms.every((room) => room?.readings.temperature?.value === value) &&
+        messages.every((shown) => shown.join() === expected.toSorted().join())
       );
     });
   assert.equal(await push("meeting-room", "temperature", 30), 202);
@@ -44,10 +55,10 @@ test("every node shows a room's advice, until it no longer applies", async (cont
     [26, [SAY]],
   ] as const) {
     assert.equal(await push("kitchen", "temperature", value), 202);
-    await adviceShown(value, expected);
+    await waitForMessages(value, expected);
   }
   const [first, second, third] = nodes;
-  assert.deepEqual((await first.get<RoomDocument>("/v1/rooms/meeting-room"))?.advice, []);
+  assert.deepEqual(await readMessages(first, "meeting-room"), []);
   const { stdout } = await first.cli("rooms", "kitchen");
   assert.match(stdout, /You might want to turn the AC on\.\n$/);
 
@@ -55,22 +66,22 @@ test("every node shows a room's advice, until it no longer applies", async (cont
   const want = async (value: number) =>
     assert.equal(await second.write("PUT", target, { value }), 200);
   await want(25);
-  await adviceShown(26, [SAY]);
+  await waitForMessages(26, [SAY]);
   await want(24.4);
-  await adviceShown(26, [SAY, warm]);
+  await waitForMessages(26, [SAY, warm]);
   // Back by less than the hysteresis, then by more. Then the target is cleared.
   await want(24.9);
-  await adviceShown(26, [SAY, warm]);
+  await waitForMessages(26, [SAY, warm]);
   await want(25.1);
-  await adviceShown(26, [SAY]);
+  await waitForMessages(26, [SAY]);
   await want(20);
-  await adviceShown(26, [SAY, warm]);
+  await waitForMessages(26, [SAY, warm]);
   assert.equal(await third.write("DELETE", target), 204);
-  await adviceShown(26, [SAY]);
+  await waitForMessages(26, [SAY]);
 
   const startMs = performance.now();
   assert.equal(await push("kitchen", "humidity", 20), 202);
-  await adviceShown(26, [SAY, dry.say]);
+  await waitForMessages(26, [SAY, dry.say]);
   const tookMs = performance.now() - startMs;
   assert.ok(tookMs >= 2_000, `said after ${tookMs} ms`);
 });

@@ -1,0 +1,134 @@
+// Merges the episodes that all Pis have recorded into one history. An episode is one period in
+// which an alert fired. The result depends only on replicated data, so every Pi shows the same.
+
+import { groupBy } from "#base/group-by";
+import type { NodeId } from "#base/id";
+import { oncePer } from "#base/once-per";
+import type { Severity } from "#base/problems/order";
+import { type Problem, problemOf } from "#base/problems/problem";
+import type { Millis } from "#base/time/time";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { ofTables } from "#mesh/tables/cached";
+import { faultOfRecord } from "../../nodes/fault-record.ts";
+import { type EpisodeRecord, episodeTable } from "../tables.ts";
+
+/** How many resolved alerts are kept. Warnings can't push critical alerts out of the history. */
+export const HISTORY_MAX: Readonly<Record<Severity, number>> = {
+  critical: 100,
+  warning: 400,
+  info: 0,
+};
+/** One flapping alert can't push the others out either. */
+export const EPISODES_PER_ALERT_MAX = 40;
+
+/** An episode as one Pi has recorded it. */
+export interface EpisodeRow {
+  readonly origin: NodeId;
+  readonly key: number;
+  readonly value: EpisodeRecord;
+}
+
+/** An episode as it is shown. Its times are Unix milliseconds. */
+export interface Episode {
+  /** The alert as it was when it started. */
+  readonly alert: Problem;
+  readonly startMs: Millis;
+  /** The rows that describe the episode. Both sides of a partition may have recorded it. */
+  readonly rows: EpisodeRow[];
+}
+
+export interface ResolvedEpisode extends Episode {
+  endMs: Millis;
+}
+
+/** Rows that have the same identity are versions of one episode. */
+export function identify({ value }: EpisodeRow): string {
+  return `${value.startMs} ${value.id}`;
+}
+
+/** One version of each episode, oldest first. The version that ends first wins. */
+const winningRows = ofTables([episodeTable], (replica): readonly EpisodeRow[] => {
+  const endOf = ({ value }: EpisodeRow) => value.endMs ?? Number.MAX_SAFE_INTEGER;
+  const sorted = episodeTable
+    .rows(replica)
+    .sort(
+      (left, right) =>
+        left.value.startMs - right.value.startMs ||
+        compareTexts(left.value.id, right.value.id) ||
+        endOf(left) - endOf(right) ||
+        compareTexts(left.origin, right.origin) ||
+        left.key - right.key,
+    );
+  return [...groupBy(sorted, identify).values()].flatMap((versions) => versions.slice(0, 1));
+});
+
+/** The episodes that haven't ended, by the IDs of their alerts. */
+export const openEpisodes = ofTables([episodeTable], (replica): ReadonlyMap<string, Episode> => {
+  const open = new Map<string, Episode>();
+  for (const row of winningRows(replica)) {
+    const { id, startMs, endMs } = row.value;
+    const alert = endMs === undefined && readAlert(row.value);
+    if (!alert) continue;
+
+    const episode = open.get(id) ?? { alert, startMs, rows: [] };
+    episode.rows.push(row);
+    open.set(id, episode);
+  }
+  return open;
+});
+
+/** The resolved episodes that fit into the history, starting with the one that ended last. */
+export const resolvedEpisodes = ofTables([episodeTable], (replica): readonly ResolvedEpisode[] => {
+  const byAlert = groupBy(winningRows(replica), ({ value }) => value.id);
+  const merged = [...byAlert.values()].flatMap((rows) =>
+    mergeOverlaps(rows.filter((row) => !isRefuted(row, byAlert))).slice(-EPISODES_PER_ALERT_MAX),
+  );
+
+  const counts = { critical: 0, warning: 0, info: 0 };
+  return merged
+    .sort((left, right) => right.endMs - left.endMs)
+    .filter(({ alert: { severity } }) => ++counts[severity] <= HISTORY_MAX[severity]);
+});
+
+/** Turns the ended rows of one alert, oldest first, into episodes that don't overlap. */
+function mergeOverlaps(rows: readonly EpisodeRow[]): ResolvedEpisode[] {
+  const episodes: ResolvedEpisode[] = [];
+  for (const row of rows) {
+    const { startMs, endMs } = row.value;
+    const alert = readAlert(row.value);
+    if (endMs === undefined || alert === undefined) continue;
+
+    const last = episodes.at(-1);
+    if (last === undefined || startMs >= last.endMs) {
+      episodes.push({ alert, startMs, endMs, rows: [row] });
+      continue;
+    }
+
+    last.endMs = Math.max(last.endMs, endMs);
+    last.rows.push(row);
+  }
+  return episodes;
+}
+
+/**
+ * A Pi that loses its Wi-Fi believes that all other Pis have failed. If the rest of the office
+ * recorded that Pi as offline at the time, the history only has their version.
+ */
+function isRefuted({ value }: EpisodeRow, byAlert: ReadonlyMap<string, readonly EpisodeRow[]>) {
+  if (value.isolatedPi === undefined) return false;
+
+  return (byAlert.get(`pi/${value.isolatedPi}/pi-offline`) ?? []).some(
+    ({ value: outage }) =>
+      outage.isolatedPi === undefined &&
+      outage.startMs <= (value.endMs ?? Infinity) &&
+      value.startMs <= (outage.endMs ?? Infinity),
+  );
+}
+
+/** Returns undefined if the record's type doesn't fit its subject. */
+const readAlert = oncePer((episode: EpisodeRecord): Problem | undefined => {
+  const { id, subjectKind, subjectId, subjectName, room, severity } = episode;
+  const fault = faultOfRecord(episode.fault, [subjectKind]);
+  const subject = { kind: subjectKind, id: subjectId, name: subjectName };
+  return fault && { ...problemOf(fault, { subject, room, severity }), id, cause: id };
+});

@@ -1,0 +1,238 @@
+// Records when alerts start and end, so that all Pis show the same times and remember them.
+//
+// Every Pi finds the alerts for itself, but one record is enough. The online Pi with the lowest ID
+// writes it at once, and the others only step in if no record arrives. The Pi that opened an
+// episode also ends it, unless that Pi has gone offline. An alert that another alert has caused
+// gets no episode, and shares the start time of its cause.
+
+import { cutToBytes, utf8 } from "#base/bytes/bytes";
+import { isOfType } from "#base/problems/fault";
+import type { Problem } from "#base/problems/problem";
+import { MINUTE_MS, type Millis, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { silentNodes } from "../../nodes/contact.ts";
+import { recordOfFault } from "../../nodes/fault-record.ts";
+import { nodesFeature } from "../../nodes/feature.ts";
+import {
+  type EpisodeRecord,
+  episodeTable,
+  findFreeSlots,
+  ID_BYTES_MAX,
+  NAME_BYTES_MAX,
+} from "../tables.ts";
+import { type EpisodeRow, identify, openEpisodes, resolvedEpisodes } from "./episodes.ts";
+
+/** How long the second Pi waits for a record, and how much longer each further Pi waits. */
+const STANDBY_MS = 10 * SECOND_MS;
+const TURN_MS = 250;
+/** An effect can outlive its cause by a few seconds, which isn't worth an episode. */
+const CONFIRM_MS = 5 * SECOND_MS;
+/** One of Watercooler's own checks can miss its alert for this long, as during a failover. */
+const GAP_MS = 20 * SECOND_MS;
+/** After a restart, those checks need this long to find their alerts again. */
+const WARM_UP_MS = 2 * MINUTE_MS;
+/** A flood of warnings leaves this many of a Pi's rows free for critical alerts. */
+const CRITICAL_SLOTS = 50;
+
+/** An alert that this Pi has found. `startMs` is a Unix time, and the others are monotonic. */
+interface Sighting {
+  readonly alert: Problem;
+  readonly startMs: Millis;
+  /** Since when no other alert has explained this one. */
+  readonly independentSinceMs: Millis;
+  readonly seenMs: Millis;
+}
+
+export class AlertRecorder {
+  private readonly sightings = new Map<string, Sighting>();
+  /** Since when the alerts of open rows have been over, on the monotonic clock. */
+  private readonly overSince = new WeakMap<EpisodeRecord, Millis>();
+  private readonly startedMs: Millis;
+  /** The episodes when this Pi last deleted the rows that are no longer needed. */
+  private pruned: unknown;
+
+  /** `isOver` says whether an alert that isn't listed has ended, rather than being hidden. */
+  constructor(
+    private readonly context: FeatureContext,
+    private readonly isOver: (alert: Problem) => boolean,
+  ) {
+    this.startedMs = context.clock.monotonicMs();
+  }
+
+  /** Notes that these alerts are firing. The list doesn't have to be complete. */
+  note(alerts: readonly Problem[]): void {
+    const nowMs = this.context.clock.monotonicMs();
+    for (const alert of alerts) {
+      const known = this.sightings.get(alert.id);
+      const wasIndependent = known !== undefined && known.alert.cause === alert.id;
+      const startMs = known?.startMs ?? this.wallMs();
+      const independentSinceMs = wasIndependent ? known.independentSinceMs : nowMs;
+      this.sightings.set(alert.id, { alert, startMs, independentSinceMs, seenMs: nowMs });
+    }
+  }
+
+  /** Returns an alert's recorded start as a Unix time, or else when this Pi first saw it. */
+  findStartMs({ id, cause }: Problem): Millis {
+    const open = openEpisodes(this.context.replica);
+    return (open.get(id) ?? open.get(cause) ?? this.sightings.get(id))?.startMs ?? this.wallMs();
+  }
+
+  /** Returns the alerts whose start or end this Pi may have to record. */
+  listFollowed(): readonly Problem[] {
+    return [...this.listUnrecorded(), ...this.listOwnOpenRows()].map(({ alert }) => alert);
+  }
+
+  /**
+   * Opens and ends episodes. `listed` must have been noted, and must include all firing alerts of
+   * `listFollowed` that are in scope.
+   */
+  record(listed: readonly Problem[], scope: "all" | "rules"): void {
+    const nowMs = this.context.clock.monotonicMs();
+    const severities = new Map(listed.map(({ id, severity }) => [id, severity]));
+
+    for (const [id, { alert, seenMs }] of this.sightings) {
+      if (!severities.has(id) && nowMs - seenMs >= timingOf(alert).gapMs) this.sightings.delete(id);
+    }
+
+    for (const { alert, row } of this.listOwnOpenRows()) {
+      if (scope === "rules" && !isOfType(alert, "rule")) continue;
+
+      const isFiring = severities.get(alert.id) === row.value.severity;
+      if (isFiring || !this.isOver(alert)) this.overSince.delete(row.value);
+      else this.endIfDue(alert, row);
+    }
+
+    this.prune();
+    this.openIfDue(this.listUnrecorded().filter(({ alert }) => severities.has(alert.id)));
+  }
+
+  private listUnrecorded(): readonly Sighting[] {
+    const open = openEpisodes(this.context.replica);
+    return [...this.sightings.values()].filter(
+      ({ alert: { id, cause } }) => cause === id && !open.has(id),
+    );
+  }
+
+  /** Returns the open rows of this Pi, and those of offline Pis if this Pi stands in for them. */
+  private listOwnOpenRows() {
+    const { replica, self, clock } = this.context;
+    const episodes = [...openEpisodes(replica).values()];
+    if (episodes.length === 0) return [];
+
+    const silent = silentNodes(replica, self, clock.monotonicMs());
+    const standsIn = silent.length > 0 && this.findTurn() === 0;
+    const owners = new Set(standsIn ? [self, ...silent] : [self]);
+    return episodes.flatMap(({ alert, rows }) =>
+      rows.filter(({ origin }) => owners.has(origin)).map((row) => ({ alert, row })),
+    );
+  }
+
+  /** Returns the number of online Pis that have a lower ID than this one. */
+  private findTurn(): number {
+    const { replica, self, clock } = this.context;
+    const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
+    return [...replica.origins()].filter(({ origin }) => origin < self && !silent.has(origin))
+      .length;
+  }
+
+  private openIfDue(sightings: readonly Sighting[]): void {
+    if (sightings.length === 0) return;
+
+    const { replica, self, clock } = this.context;
+    const turn = this.findTurn();
+    const waitMs = turn === 0 ? 0 : STANDBY_MS + turn * TURN_MS;
+    const due = sightings.filter(
+      ({ alert, independentSinceMs }) =>
+        clock.monotonicMs() - independentSinceMs >= timingOf(alert).confirmMs + waitMs &&
+        utf8(alert.id).length <= ID_BYTES_MAX,
+    );
+    if (due.length === 0) return;
+
+    const slots = findFreeSlots(replica, self);
+    for (const episode of due.map((sighting) => this.describe(sighting))) {
+      if (episode.severity === "critical" || slots.length > CRITICAL_SLOTS) {
+        this.write(slots.shift(), episode);
+      }
+    }
+  }
+
+  private describe({ alert, startMs }: Sighting): EpisodeRecord {
+    const { replica, self, use } = this.context;
+    const { id, severity, subject, room } = alert;
+    const isFirstHand = isOfType(alert, "rule") || subject.id === self;
+    const isInDoubt = !isFirstHand && use(nodesFeature).isInSmallerPart();
+
+    // If another Pi has ended an alert that is still firing here, the new episode follows that one.
+    const ends = episodeTable
+      .rows(replica)
+      .map(({ value }) => (value.id === id && value.endMs) || 0);
+    const lastEndMs = Math.min(Math.max(0, ...ends), this.wallMs());
+    return {
+      id,
+      fault: recordOfFault(alert),
+      severity,
+      subjectKind: subject.kind,
+      subjectId: cutToBytes(subject.id, NAME_BYTES_MAX),
+      subjectName: cutToBytes(subject.name, NAME_BYTES_MAX),
+      room: cutToBytes(room, NAME_BYTES_MAX),
+      startMs: Math.max(startMs, lastEndMs),
+      isolatedPi: isInDoubt ? self : undefined,
+    };
+  }
+
+  private endIfDue(alert: Problem, { origin, key, value }: EpisodeRow): void {
+    const { replica, self, clock } = this.context;
+    const nowMs = clock.monotonicMs();
+    const sinceMs = this.overSince.get(value) ?? nowMs;
+    this.overSince.set(value, sinceMs);
+
+    const { gapMs, warmUpMs } = timingOf(alert);
+    if (nowMs - sinceMs < gapMs || nowMs - this.startedMs < warmUpMs) return;
+
+    const endMs = Math.max(value.startMs + 1, this.wallMs() - Math.round(nowMs - sinceMs));
+    this.write(origin === self ? key : findFreeSlots(replica, self)[0], { ...value, endMs });
+  }
+
+  /** Deletes this Pi's rows that no longer appear in the history. */
+  private prune(): void {
+    const { replica, self } = this.context;
+    const open = openEpisodes(replica);
+    if (open === this.pruned) return;
+
+    this.pruned = open;
+    const own = episodeTable.rowsIn(replica.state(self));
+    if (own.length === 0) return;
+
+    const shown = [...open.values(), ...resolvedEpisodes(replica)].flatMap(({ rows }) => rows);
+    const shownKeys = new Set(shown.filter(({ origin }) => origin === self).map(({ key }) => key));
+    const unended = episodeTable.rows(replica).filter(({ value }) => value.endMs === undefined);
+    const unendedIdentities = new Set(unended.map(identify));
+
+    for (const row of own) {
+      // Deleting the end of an offline Pi's episode would open that episode again.
+      const endsAnother = row.value.endMs !== undefined && unendedIdentities.has(identify(row));
+      if (!shownKeys.has(row.key) && !endsAnother) episodeTable.delete(this.context, row.key);
+    }
+  }
+
+  /** A full disk only refuses durable writes. If both fail, another Pi opens the episode. */
+  private write(slot: number | undefined, episode: EpisodeRecord): void {
+    if (slot === undefined) return;
+
+    const { context } = this;
+    const isSaved =
+      episode.severity === "critical" && episodeTable.set(context, slot, episode, "durable").ok;
+    if (!isSaved) episodeTable.set(context, slot, episode, "batched");
+  }
+
+  private wallMs(): Millis {
+    const wallMs = Math.floor(this.context.use(nodesFeature).time.nowMs());
+    return Math.min(Math.max(0, wallMs), WALL_MS_MAX - 1);
+  }
+}
+
+/** A rule already says how long its condition must last, so its alert is recorded at once. */
+function timingOf(alert: Problem) {
+  if (isOfType(alert, "rule")) return { confirmMs: 0, gapMs: 0, warmUpMs: 0 };
+  return { confirmMs: CONFIRM_MS, gapMs: GAP_MS, warmUpMs: WARM_UP_MS };
+}

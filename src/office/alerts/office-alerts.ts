@@ -1,0 +1,232 @@
+// Combines the alerts of rules with those of Watercooler's own checks, and adds their start times
+// and silences. The checks of a room need the room to be computed, so they only run for a reader,
+// for notifications, and while this Pi is recording one of their alerts.
+
+import { groupBy } from "#base/group-by";
+import { isOfType } from "#base/problems/fault";
+import { inOrder, type Severity } from "#base/problems/order";
+import type { Problem } from "#base/problems/problem";
+import { spoilsValues } from "#base/problems/problem-types";
+import { gauge, type Metric, type Service } from "#base/service";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import { instant } from "#feature/fields";
+import { devicesFeature } from "../devices/feature.ts";
+import { brokerUsers } from "../devices/status.ts";
+import { nodesFeature } from "../nodes/feature.ts";
+import { nodeName } from "../nodes/nodes.ts";
+import { roomsFeature } from "../rooms/feature.ts";
+import { equipmentByRoom } from "../rooms/targets/equipment.ts";
+import type { RoomView } from "../rooms/views.ts";
+import { settingsFeature } from "../settings/feature.ts";
+import { thermostatsFeature } from "../thermostats/feature.ts";
+import { roomProblems } from "../thermostats/room-problems.ts";
+import { withNames } from "./figure-names.ts";
+import { AlertRecorder } from "./history/recorder.ts";
+import { RuleWatch } from "./rules/rule-watch.ts";
+import type { AlertDocument } from "./schemas.ts";
+import { findSilences } from "./silences.ts";
+import { type SubjectState, subjectState } from "./subjects.ts";
+import { TransientFaults } from "./transient-faults.ts";
+
+/** Alerts are evaluated this often, and also as soon as a reading crosses a rule's limit. */
+export const EVALUATION_INTERVAL_MS = 8 * SECOND_MS;
+/** This outlasts the failover of the Pi that sends notifications. */
+const RECENT_MS = 2 * MINUTE_MS;
+
+export class Alerts implements Service {
+  private readonly transientFaults = new TransientFaults();
+  /** The office's settings at the last poll. */
+  private settings: object | undefined;
+  private readonly rules: RuleWatch;
+  private readonly recorder: AlertRecorder;
+  private readonly recent = new Map<string, { alert: Problem; firingMs: Millis }>();
+
+  constructor(private readonly context: FeatureContext) {
+    this.rules = new RuleWatch(context, () => this.recordRules());
+    this.recorder = new AlertRecorder(
+      context,
+      ({ subject, type }) => this.subject(subject.kind, subject.id)?.canTell(type) ?? true,
+    );
+  }
+
+  start(): void {
+    const settings = this.context.use(settingsFeature);
+    this.settings = settings.now;
+    settings.subscribe(() => this.recordRules());
+
+    this.rules.start();
+    this.context.mesh.every(EVALUATION_INTERVAL_MS, () => this.recordAll());
+  }
+
+  stop(): void {
+    this.rules.stop();
+  }
+
+  /** Returns all alerts, most severe first. */
+  list(): readonly AlertDocument[] {
+    return this.describe(this.find(this.context.use(roomsFeature).list()));
+  }
+
+  /** Works like `list`, but only checks the rooms that have a thermostat. */
+  listToAnnounce(): readonly AlertDocument[] {
+    const { use, replica } = this.context;
+    return this.describe(this.find(use(roomsFeature).only(equipmentByRoom(replica).keys())));
+  }
+
+  /** Works like `list`, but checks no room. The alerts of rules are still included. */
+  listWithoutRooms(): readonly AlertDocument[] {
+    return this.describe(this.find([]));
+  }
+
+  /** Returns the alerts that rules of one severity have raised. This is cheap to call often. */
+  listOfRules(severity: Severity): readonly AlertDocument[] {
+    const alerts = this.findRuleAlerts().filter((alert) => alert.severity === severity);
+    this.recorder.note(alerts);
+    return this.describe(alerts);
+  }
+
+  /**
+   * Returns the alerts that rules have raised in the last two minutes, with the monotonic time at
+   * which each was last firing. A moment of motion would otherwise be over before it can be sent.
+   */
+  listRecent(): readonly { readonly alert: AlertDocument; readonly firingMs: Millis }[] {
+    return [...this.recent.values()].flatMap(({ alert, firingMs }) =>
+      this.describe([alert]).map((described) => ({ alert: described, firingMs })),
+    );
+  }
+
+  /** See `RuleWatch.hasBreach`. */
+  hasBreach(id: string): boolean {
+    return this.rules.hasBreach(id);
+  }
+
+  private findRuleAlerts(): readonly Problem[] {
+    const nowMs = this.context.clock.monotonicMs();
+    const alerts = this.rules.list();
+    for (const alert of alerts) {
+      if (alert.severity !== "info") this.recent.set(alert.id, { alert, firingMs: nowMs });
+    }
+    for (const [id, { firingMs }] of this.recent) {
+      if (nowMs - firingMs > RECENT_MS) this.recent.delete(id);
+    }
+    return alerts;
+  }
+
+  private recordRules(): void {
+    const alerts = this.findRuleAlerts();
+    this.recorder.note(alerts);
+    this.recorder.record(alerts, "rules");
+  }
+
+  private recordAll(): void {
+    const rooms = this.recorder
+      .listFollowed()
+      .filter((alert) => alert.subject.kind === "room" && !isOfType(alert, "rule"))
+      .map(({ room }) => room);
+
+    this.rules.markAllOutdated();
+    this.recorder.record(this.find(this.context.use(roomsFeature).only(rooms)), "all");
+  }
+
+  private describe(alerts: readonly Problem[]): readonly AlertDocument[] {
+    const silences = findSilences(this.context);
+    return alerts.map((alert) => ({
+      ...alert,
+      started_at: instant(this.recorder.findStartMs(alert)),
+      silenced_until: (silences.get(alert.id) ?? silences.get(alert.cause))?.until ?? null,
+    }));
+  }
+
+  private find(rooms: readonly RoomView[]): readonly Problem[] {
+    const { context, transientFaults } = this;
+    const listed = this.poll();
+    const found = roomProblems(context.use(thermostatsFeature), rooms);
+    const all = [
+      ...this.findRuleAlerts(),
+      ...listed,
+      ...transientFaults.lastingInRooms(found, listed, context.clock.monotonicMs()),
+    ];
+
+    const alerts = inOrder(withKnownCauses(inOrder(all))).map((one) => withNames(one, context));
+    this.recorder.note(alerts);
+    return alerts;
+  }
+
+  private poll(): readonly Problem[] {
+    const { context, transientFaults } = this;
+    const nowMs = context.clock.monotonicMs();
+    const settings = context.use(settingsFeature).now;
+    if (settings !== this.settings) transientFaults.noteNewSettings(nowMs);
+    this.settings = settings;
+
+    const all = [...context.features].flatMap(
+      ([feature, running]) => feature.problems?.(running, context) ?? [],
+    );
+    return transientFaults.lasting(all, nowMs).filter((one) => !this.blamesWorkingBroker(one));
+  }
+
+  /** Another Pi takes over the link to Home Assistant from one that can't reach the broker. */
+  private blamesWorkingBroker(problem: Problem): boolean {
+    const [reporter, ...others] = problem.reported_by ?? [];
+    if (!isOfType(problem, "broker-unreachable") || others.length > 0) return false;
+
+    const { use, replica } = this.context;
+    return brokerUsers(use(devicesFeature)).some((pi) => nodeName(replica, pi) !== reporter);
+  }
+
+  /** Like `list`, but this Pi first looks for faults of its own. It does that seldom otherwise. */
+  listNow(): readonly AlertDocument[] {
+    this.context.use(nodesFeature).publisher.poll();
+    return this.list();
+  }
+
+  /** The subject of a problem that has left the list. Undefined if it has been removed. */
+  subject(kind: string, id: string): SubjectState | undefined {
+    const state = subjectState(this.context, kind, id);
+    if (state === undefined) return undefined;
+
+    const isHeldBack = (type: string) => this.transientFaults.isHeldBack(`${kind}/${id}/${type}`);
+    return { ...state, canTell: (type) => state.canTell(type) && !isHeldBack(type) };
+  }
+
+  metrics(): readonly Metric[] {
+    const all = this.list();
+    const samples = [
+      ...groupBy(all, (one) => `${one.type} ${one.severity} ${one.room}`).values(),
+    ].map((some) => {
+      const { type = "", severity = "", room = "" } = some[0] ?? {};
+      return { labels: { type, severity, room }, value: some.length };
+    });
+    return [
+      gauge(
+        "watercooler_alerts",
+        "Number of current alerts in the office, as listed by /v1/alerts.",
+        all.length,
+      ),
+      gauge(
+        "watercooler_alerts_by_type",
+        "Number of current alerts in the office, by type, severity and room.",
+        samples,
+      ),
+    ];
+  }
+}
+
+/**
+ * Follows each cause to its root. A problem whose cause is not in the list is its own. So is an old
+ * value of a device that still measures: a low battery, announced weeks ago, must not hide it.
+ */
+function withKnownCauses(problems: readonly Problem[]): readonly Problem[] {
+  const causes = new Map(problems.map(({ id, cause }) => [id, cause]));
+  const possible = new Set(problems.filter(spoilsValues).map(({ id }) => id));
+  const rootOf = (id: string) => {
+    const chain = new Set([id]);
+    for (const link of chain) {
+      const cause = causes.get(link);
+      if (cause !== undefined && possible.has(cause)) chain.add(cause);
+    }
+    return [...chain].at(-1) ?? id;
+  };
+  return problems.map((one) => ({ ...one, cause: rootOf(one.id) }));
+}

@@ -1,0 +1,121 @@
+import * as v from "valibot";
+import { cutToBytes } from "#base/bytes/bytes";
+import { isFor } from "#base/problems/order";
+import { parseDuration } from "#base/time/duration";
+import { audienceOf } from "#feature/caller";
+import type { FeatureContext } from "#feature/feature";
+import { described, instant, list, textParameter } from "#feature/fields";
+import { listOperations } from "#feature/list-operations";
+import { type Operation, operation, Refused } from "#feature/operation";
+import { nodesFeature } from "../nodes/feature.ts";
+import { resolvedEpisodes } from "./history/episodes.ts";
+import type { Alerts } from "./office-alerts.ts";
+import {
+  alertSchema,
+  type ResolvedAlertDocument,
+  resolvedAlertSchema,
+  type SilenceDocument,
+  silenceBody,
+  silenceSchema,
+} from "./schemas.ts";
+import { problemTitle } from "./shared/title.ts";
+import { findSilences, shortenAlertId } from "./silences.ts";
+import { NAME_BYTES_MAX, silenceTable } from "./tables.ts";
+
+const EXAMPLE_ALERT = "office/time-zone-unknown";
+const NOT_SILENCED = "This alert isn't silenced.";
+const UNKNOWN_ALERT = "There is no alert with this ID.";
+
+const alertParameters = v.object({
+  alert: described(textParameter(EXAMPLE_ALERT), "The alert's ID, with each slash written as %2F."),
+});
+
+export const alertOperations: readonly Operation<Alerts>[] = [
+  ...listOperations({
+    path: "/v1/alerts",
+    summary: "List the current alerts, most severe first",
+    schema: alertSchema,
+    item: { summary: "Get an alert", field: "id", example: EXAMPLE_ALERT },
+    read: ({ caller }, alerts: Alerts) =>
+      alerts.listNow().filter((alert) => isFor(audienceOf(caller), alert)),
+  }),
+  ...listOperations({
+    path: "/v1/resolved-alerts",
+    summary: "List past warnings and critical alerts, newest first",
+    schema: resolvedAlertSchema,
+    item: {
+      summary: "Get a past alert",
+      field: "episode",
+      example: "0123456789abcdef-1800000000000",
+    },
+    read: ({ caller, context }) =>
+      listResolved(context).filter((alert) => isFor(audienceOf(caller), alert)),
+  }),
+  operation({
+    at: "GET /v1/silences",
+    summary: "List the silences that haven't expired",
+    needs: "admin",
+    returns: list(silenceSchema),
+    run: ({ context }) => [...findSilences(context).values()],
+  }),
+  operation({
+    at: "GET /v1/silences/{alert}",
+    summary: "Get the silence of an alert",
+    needs: "admin",
+    params: alertParameters,
+    returns: silenceSchema,
+    answers: { 404: NOT_SILENCED },
+    run: ({ params, context }) => requireSilence(context, params.alert),
+  }),
+  operation({
+    at: "PUT /v1/silences/{alert}",
+    summary: "Set a silence, which pauses an alert's notifications for a period",
+    needs: "admin",
+    params: alertParameters,
+    body: silenceBody,
+    returns: silenceSchema,
+    answers: { 404: UNKNOWN_ALERT },
+    async run({ params: { alert }, body, caller, context }, alerts: Alerts) {
+      const found = [...alerts.list(), ...listResolved(context)].find(({ id }) => id === alert);
+      if (found === undefined) {
+        throw new Refused(404, `${UNKNOWN_ALERT} Use an ID from the list of alerts.`);
+      }
+
+      const nowMs = context.use(nodesFeature).time.nowMs();
+      const silence = {
+        alert,
+        title: cutToBytes(problemTitle(found, "en"), NAME_BYTES_MAX),
+        untilMs: Math.round(nowMs + (parseDuration(body.for) ?? 0)),
+        ...(body.note && { note: body.note }),
+      };
+      await caller.change([silenceTable.change(shortenAlertId(context, alert), silence)]);
+      return requireSilence(context, alert);
+    },
+  }),
+  operation({
+    at: "DELETE /v1/silences/{alert}",
+    summary: "Delete a silence, so that the alert's notifications resume",
+    needs: "admin",
+    params: alertParameters,
+    answers: { 404: NOT_SILENCED },
+    async run({ params: { alert }, caller, context }) {
+      requireSilence(context, alert);
+      await caller.change([silenceTable.change(shortenAlertId(context, alert))]);
+    },
+  }),
+];
+
+function listResolved(context: FeatureContext): readonly ResolvedAlertDocument[] {
+  return resolvedEpisodes(context.replica).map(({ alert, startMs, endMs }) => ({
+    episode: `${shortenAlertId(context, alert.id)}-${startMs}`,
+    ...alert,
+    started_at: instant(startMs),
+    resolved_at: instant(endMs),
+  }));
+}
+
+function requireSilence(context: FeatureContext, alert: string): SilenceDocument {
+  const silence = findSilences(context).get(alert);
+  if (silence === undefined) throw new Refused(404, `${NOT_SILENCED} See GET /v1/silences.`);
+  return silence;
+}

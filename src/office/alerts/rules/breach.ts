@@ -1,0 +1,177 @@
+// Evaluates one rule for one value, which is either a room's value or that of a single sensor.
+//
+// The states "pending" and "firing" mean what they do in Prometheus ("Alerting rules" in its
+// manual). The difference is in missing data. Prometheus resolves an alert whose series disappears,
+// but here, only a reading that is back within the limits counts as a recovery.
+
+import { groupBy } from "#base/group-by";
+import type { Severity } from "#base/problems/order";
+import type { Kind } from "#base/readings/kind";
+import type { Millis } from "#base/time/time";
+import type { Rule } from "#config/shared/rule";
+import { boundsOf, judge, type RoomFacts } from "../../control/rules.ts";
+import { deviceOfSensor } from "../../devices/shared/device-id.ts";
+import type { RoomRule } from "../../rooms/room-rule.ts";
+import { roomReading } from "../../rooms/rooms.ts";
+import type { ReadingView } from "../../rooms/views.ts";
+
+/** A rule that raises alerts. The other rules only switch actuators. */
+export interface AlertingRule extends Rule {
+  readonly id: string;
+  readonly kind: Kind;
+  readonly say: string;
+  readonly severity: Severity;
+}
+
+/** A period in which a value is beyond a rule's limits. */
+export interface Breach {
+  /**
+   * A breach is "pending" until it has lasted for the rule's time. It is then "firing", unless it
+   * is "suppressed" by another condition of the rule, such as its hours.
+   */
+  readonly state: "pending" | "suppressed" | "firing";
+  /** When the value crossed the limit, on this Pi's monotonic clock. */
+  readonly sinceMs: Millis;
+  /** The last value beyond the limit, in the unit of its kind. Booleans are 1 and 0. */
+  readonly value: number;
+  /** The key of the sensor that measured the value, or of the first of several. */
+  readonly sensorKey: string;
+  readonly sensorCount: number;
+  /** The sensor has stopped reporting, so the present value is unknown. */
+  readonly isStale: boolean;
+}
+
+/** Everything besides the readings that a rule depends on in one room. */
+export interface Circumstances {
+  /** The present time on this Pi's monotonic clock. */
+  readonly nowMs: Millis;
+  readonly targets: RoomFacts["targets"];
+  readonly roomRule: RoomRule;
+  /** Whether the rule's hours and occupancy allow an alert. Undefined if that can't be checked. */
+  meetsConditions(): boolean | undefined;
+  /** Whether the rule still watches a sensor, although no Pi has a reading from it. */
+  isAwaited(sensorKey: string): boolean;
+}
+
+type WatchedSensor = Pick<ReadingView, "kind" | "sensorKey"> & {
+  readonly isRuledOut?: boolean;
+  readonly mountedOn?: "window" | "door";
+};
+
+const OPEN = { kind: "contact", below: 1, hysteresis: 0 } as const;
+
+/** Picks the rules that raise alerts. An open door or window becomes a limit for contacts. */
+export function findAlertingRules(rules: readonly Rule[]): readonly AlertingRule[] {
+  return rules.flatMap((written) => {
+    const rule = (written.window ?? written.door) ? { ...written, ...OPEN } : written;
+    const { id, kind, say, severity = "info" } = rule;
+    if (id === undefined || kind === undefined || say === undefined) return [];
+
+    return { ...rule, id, kind, say, severity };
+  });
+}
+
+/** Whether a rule uses a sensor's readings. A sensor that it names needn't count for its room. */
+export function watches(rule: AlertingRule, sensor: WatchedSensor): boolean {
+  const { kind, sensorKey, isRuledOut, mountedOn = "window" } = sensor;
+  if (kind !== rule.kind) return false;
+  if (rule.sensor) return rule.sensor === sensorKey || rule.sensor === deviceOfSensor(sensorKey);
+  if (isRuledOut) return false;
+
+  return (rule.window ?? rule.door) === undefined || rule[mountedOn] !== undefined;
+}
+
+/**
+ * Names the alert that a sensor would raise within its room. The name is the rule's ID, followed by
+ * the sensor's key if the rule checks sensors separately.
+ */
+export function nameAlert(rule: AlertingRule, sensorKey: string): string {
+  return rule.eachSensor || rule.sensor ? `${rule.id}:${sensorKey}` : rule.id;
+}
+
+/** Groups the readings of a room by the alert that they can raise. */
+export function groupByAlert(rule: AlertingRule, readings: readonly ReadingView[]) {
+  const watched = readings.filter((reading) => watches(rule, reading));
+  return groupBy(watched, ({ sensorKey }) => nameAlert(rule, sensorKey));
+}
+
+/** Whether a value is beyond a rule's limits, without regard to its hysteresis. */
+export function exceeds(rule: Rule, value: number | boolean, targets: RoomFacts["targets"]) {
+  const { above, below } = boundsOf(rule, { readings: [], targets });
+  return Number(value) > above || Number(value) < below;
+}
+
+/**
+ * Evaluates a rule for one group of `groupByAlert`, which may be empty. `before` is the result of
+ * the last evaluation. Returns undefined if there is no breach.
+ */
+export function evaluate(
+  rule: AlertingRule,
+  readings: readonly ReadingView[],
+  before: Breach | undefined,
+  circumstances: Circumstances,
+): Breach | undefined {
+  const measured = measureBreach(rule, readings, before, circumstances);
+  if (measured) return { ...measured, state: findState(rule, measured.sinceMs, circumstances) };
+  if (before === undefined || !isUnknown(rule, readings, before, circumstances)) return undefined;
+
+  // A suggestion such as "Open a window" is only useful while it is known to be true.
+  if (rule.severity === "info" || before.state === "suppressed") {
+    if (before.state === "pending") return undefined;
+    return { ...before, state: "suppressed", isStale: true };
+  }
+
+  // The time keeps running, because heat or water can destroy a sensor before the alert has fired.
+  return { ...before, state: findState(rule, before.sinceMs, circumstances), isStale: true };
+}
+
+function measureBreach(
+  rule: AlertingRule,
+  readings: readonly ReadingView[],
+  before: Breach | undefined,
+  { nowMs, targets, roomRule }: Circumstances,
+): Omit<Breach, "state"> | undefined {
+  const reading = roomReading(readings, roomRule);
+  if (reading === undefined) return undefined;
+
+  const state = before?.state === "pending" ? "waiting" : "active";
+  const earlier = before && ({ lastedMs: nowMs - before.sinceMs, state } as const);
+  const standing = judge(rule, { readings: [reading], targets }, earlier);
+  if (standing === undefined) return undefined;
+
+  return {
+    sinceMs: before?.sinceMs ?? nowMs - standing.lastedMs,
+    value: Number(reading.value),
+    sensorKey: reading.sensorKey,
+    sensorCount: reading.sensors?.length ?? 1,
+    isStale: false,
+  };
+}
+
+/** Whether a breach only seems to be over because a sensor has stopped reporting. */
+function isUnknown(
+  rule: AlertingRule,
+  readings: readonly ReadingView[],
+  before: Breach,
+  { targets, isAwaited }: Circumstances,
+): boolean {
+  if (isAwaited(before.sensorKey)) return true;
+  if (readings.length === 0) return false;
+  if (readings.every(({ stale }) => stale)) return true;
+
+  // A room's value drops when its hottest sensor fails, although nothing has cooled down.
+  const failed = readings.filter(({ staleSinceMs = -Infinity }) => staleSinceMs > before.sinceMs);
+  return rule.severity !== "info" && failed.some(({ value }) => exceeds(rule, value, targets));
+}
+
+function findState(
+  rule: AlertingRule,
+  sinceMs: Millis,
+  { nowMs, meetsConditions }: Circumstances,
+): Breach["state"] {
+  if (nowMs < sinceMs + rule.forMs) return "pending";
+
+  // A missing motion sensor or an unset clock must not hide a warning.
+  const isMet = meetsConditions() ?? rule.severity !== "info";
+  return isMet ? "firing" : "suppressed";
+}

@@ -1,0 +1,72 @@
+// Collects what a rule needs to know about a room, other than its readings.
+
+import type { FeatureContext } from "#feature/feature";
+import { isInTime, isWanted, needsTime, type RoomFacts, ruleTime } from "../../control/rules.ts";
+import { officeDevices } from "../../devices/devices.ts";
+import { countsForRoom } from "../../devices/shared/counting.ts";
+import { deviceOfSensor } from "../../devices/shared/device-id.ts";
+import { roomsFeature } from "../../rooms/feature.ts";
+import { mountingOf } from "../../rooms/rooms.ts";
+import { needsCooling } from "../../thermostats/comfort.ts";
+import { thermostatsFeature } from "../../thermostats/feature.ts";
+import { type AlertingRule, type Circumstances, watches } from "./breach.ts";
+
+const NO_TARGETS: RoomFacts["targets"] = [];
+
+export function findCircumstances(
+  context: FeatureContext,
+  rule: AlertingRule,
+  room: string,
+): Circumstances {
+  return {
+    nowMs: context.clock.monotonicMs(),
+    targets: findTargets(context, rule, room),
+    roomRule: context.use(roomsFeature).ruleOf(room, rule.kind),
+    meetsConditions: () => meetsConditions(context, rule, room),
+    isAwaited: (sensorKey) => isAwaited(context, rule, room, sensorKey),
+  };
+}
+
+export function dependsOnTarget({ aboveTarget, belowTarget }: AlertingRule): boolean {
+  return (aboveTarget ?? belowTarget) !== undefined;
+}
+
+/** Returns the room's target if the rule's limits depend on it, and otherwise an empty list. */
+export function findTargets({ use }: FeatureContext, rule: AlertingRule, room: string) {
+  const target = dependsOnTarget(rule) && use(roomsFeature).targets.get(room, rule.kind);
+  return target ? [target] : NO_TARGETS;
+}
+
+/** Works like `watches`, but takes the facts about the sensor from its device's settings. */
+export function watchesSensor({ replica }: FeatureContext, rule: AlertingRule, sensorKey: string) {
+  const { kind } = rule;
+  const device = officeDevices(replica).get(deviceOfSensor(sensorKey));
+  const isRuledOut = !countsForRoom(device?.counts_for_room, sensorKey, kind);
+  return watches(rule, { kind, sensorKey, isRuledOut, mountedOn: mountingOf(device) });
+}
+
+function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: string) {
+  const thermostats = use(thermostatsFeature);
+  const time = needsTime(rule) && ruleTime(thermostats.weekOf(room), thermostats.nowMs());
+  if (time && !isInTime(rule, time)) return false;
+
+  // This is the only step that computes a room, so it comes last.
+  const view = (rule.while ?? rule.needs) && use(roomsFeature).get(room);
+  if (view && rule.needs && !needsCooling(thermostats, view)) return false;
+
+  const meetsOccupancy = view ? isWanted(rule, view) : true;
+  const lacksTime = time === undefined && (rule.hours ?? rule.days) !== undefined;
+  return meetsOccupancy && lacksTime ? undefined : meetsOccupancy;
+}
+
+/** A sensor has no reading at all for a while after a power cut or a failover. */
+function isAwaited(context: FeatureContext, rule: AlertingRule, room: string, sensorKey: string) {
+  const rooms = context.use(roomsFeature);
+  const id = deviceOfSensor(sensorKey);
+  if (!officeDevices(context.replica).has(id) || rooms.isDeleted(room)) return false;
+
+  const hasReading = rooms
+    .readingsOf(id)
+    .some((reading) => reading.sensorKey === sensorKey && reading.kind === rule.kind);
+  return !hasReading && watchesSensor(context, rule, sensorKey);
+}

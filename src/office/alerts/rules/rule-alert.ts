@@ -1,0 +1,55 @@
+// Converts between a breach of a rule and the alert that it raises.
+
+import { type Problem, problemId, problemOf } from "#base/problems/problem";
+import type { FeatureContext } from "#feature/feature";
+import { officeDevices } from "../../devices/devices.ts";
+import { deviceOfSensor } from "../../devices/shared/device-id.ts";
+import { roomsFeature } from "../../rooms/feature.ts";
+import { type AlertingRule, type Breach, nameAlert } from "./breach.ts";
+
+/** Returns an ID such as `room/lab/rule/frost:climate`. `name` comes from `nameAlert`. */
+export function ruleAlertId(room: string, name: string): string {
+  return problemId({ type: "rule", figures: { rule: name } }, { kind: "room", id: room, name: "" });
+}
+
+export function describeBreach(
+  { use, replica }: FeatureContext,
+  rule: AlertingRule,
+  room: string,
+  { value, sensorKey, sensorCount, isStale }: Breach,
+): Problem {
+  const device = officeDevices(replica).get(deviceOfSensor(sensorKey))?.name ?? sensorKey;
+  const figures = {
+    rule: nameAlert(rule, sensorKey),
+    say: rule.say,
+    kind: rule.kind,
+    value,
+    sensor: sensorKey,
+    ...(sensorCount === 1 && { sensor_name: device }),
+    ...(isStale && { stale: 1 }),
+  };
+
+  const subject = { kind: "room", id: room, name: use(roomsFeature).nameOf(room) } as const;
+  return problemOf({ type: "rule", figures }, { subject, room, severity: rule.severity });
+}
+
+/**
+ * Restores the breach behind a recorded alert, for a Pi that hasn't seen it begin. Returns
+ * undefined if this rule didn't raise the alert.
+ */
+export function restoreBreach(
+  rule: AlertingRule,
+  { figures }: Pick<Problem, "figures">,
+): Breach | undefined {
+  const sensorKey = String(figures.sensor);
+  if (figures.rule !== nameAlert(rule, sensorKey) || figures.kind !== rule.kind) return undefined;
+
+  return {
+    state: "firing",
+    sinceMs: -Infinity,
+    value: Number(figures.value) || 0,
+    sensorKey,
+    sensorCount: figures.sensor_name === undefined ? 2 : 1,
+    isStale: true,
+  };
+}
