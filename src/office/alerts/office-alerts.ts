@@ -55,6 +55,7 @@ export class Alerts implements Service {
     this.settings = settings.now;
     settings.subscribe(() => this.recordRules());
 
+    this.recorder.start();
     this.rules.start();
     this.context.mesh.every(EVALUATION_INTERVAL_MS, () => this.recordAll());
   }

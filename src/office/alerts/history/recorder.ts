@@ -59,6 +59,28 @@ export class AlertRecorder {
     this.startedMs = context.clock.monotonicMs();
   }
 
+  /**
+   * A leak can trip the fuses. Every Pi therefore saves all it knows as soon as a critical alert
+   * starts, so that the first Pi to return doesn't send an all-clear.
+   */
+  start(): void {
+    const { mesh, clock } = this.context;
+    let saved = { id: "", atMs: -Infinity };
+
+    mesh.onEntries((entries) => {
+      for (const entry of entries) {
+        const episode = episodeTable.read(entry)?.value;
+        if (episode?.severity !== "critical" || episode.endMs !== undefined) continue;
+
+        // A loose contact must not wear out every SD card in the office.
+        if (episode.id === saved.id && clock.monotonicMs() - saved.atMs < MINUTE_MS) continue;
+
+        saved = { id: episode.id, atMs: clock.monotonicMs() };
+        mesh.saveAll();
+      }
+    });
+  }
+
   /** Notes that these alerts are firing. The list doesn't have to be complete. */
   note(alerts: readonly Problem[]): void {
     const nowMs = this.context.clock.monotonicMs();
@@ -215,14 +237,9 @@ export class AlertRecorder {
     }
   }
 
-  /** A full disk only refuses durable writes. If both fail, another Pi opens the episode. */
+  /** If this Pi has no space for a new episode, the next Pi opens it. */
   private write(slot: number | undefined, episode: EpisodeRecord): void {
-    if (slot === undefined) return;
-
-    const { context } = this;
-    const isSaved =
-      episode.severity === "critical" && episodeTable.set(context, slot, episode, "durable").ok;
-    if (!isSaved) episodeTable.set(context, slot, episode, "batched");
+    if (slot !== undefined) episodeTable.set(this.context, slot, episode);
   }
 
   private wallMs(): Millis {
