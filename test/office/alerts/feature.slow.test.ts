@@ -6,6 +6,7 @@ import { err } from "#base/result";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Feature } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
+import { EVALUATION_INTERVAL_MS } from "#office/alerts/office-alerts";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { AnswerDocument } from "#office/ask/schemas";
 import { calendarsFeature } from "#office/calendars/feature";
@@ -62,6 +63,8 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
 
   await office.run(30 * SECOND_MS);
   assert.deepEqual(await shortList(lab), ["shed-pi: pi-offline", "Hall: calendar-failing"]);
+  // The Pis agree on the start times once the alerts have been recorded.
+  await office.run(2 * EVALUATION_INTERVAL_MS);
   assert.deepEqual(await alertsAt(hall), await alertsAt(lab));
   assert.match(
     await answerAt(hall),
