@@ -10,7 +10,7 @@ curl http://watercooler.local/v1/network   # Which MAC address has which IP?
 
 ## Authentication
 
-Anyone on the office network who hasn't signed in is a _visitor_. By default, visitors can also adjust thermostats and set targets, such as the temperature that a room should have. For all other changes, send a token in the header \`Authorization: Bearer TOKEN\`. You also need a token to read data from outside the office network, or if visitor access is turned off. A token works on every Pi. There are two kinds of token:
+Anyone on the office network who hasn't signed in is a _visitor_. By default, visitors can also choose a thermostat's preset and set targets, such as the temperature that a room should have. For all other changes, send a token in the header \`Authorization: Bearer TOKEN\`. You also need a token to read data from outside the office network, or if visitor access is turned off. A token works on every Pi. There are two kinds of token:
 
 - A **session** belongs to an administrator who has signed in. It lasts 12 hours, or 30 days with \`"stay_signed_in": true\`.
 - An **API token** is for a script or a screen. It works until you revoke it, unless you give it an expiry date.

@@ -129,6 +129,9 @@ const { min: COLDEST, max: WARMEST } = targetRange("temperature");
 const TEMPERATURE_ALLOWED = `a temperature from ${COLDEST} to ${WARMEST} °C`;
 export const roomTemperature = between(COLDEST, WARMEST, TEMPERATURE_ALLOWED);
 
+/** How far standby moves a room's setpoint, in °C. Standby is off at 0. */
+export const standbyOffset = between(0, 10, "a temperature difference from 0 to 10 °C");
+
 const thermostat = v.pipe(
   mapping({
     comfort: withDefault(
@@ -540,6 +543,7 @@ const roomInFile = mapping({
       mode: v.optional(oneOf(THERMOSTAT_MODES)),
       comfort: v.optional(roomTemperature),
       comfort_cooling: v.optional(roomTemperature),
+      standby_offset: v.optional(standbyOffset),
       hours: v.optional(writtenHours),
     }),
   ),

@@ -280,14 +280,24 @@ function twistedDecision(
   ];
   if (pick([true, false])) return all;
   const [policy, facts] = all;
-  const degrees = { comfort: 21, eco: 16, ecoCooling: 28, frost: 7 };
+  const degrees = { comfort: 21, eco: 16, ecoCooling: 28, frost: 7, standbyOffset: 2 };
   const thermostat = {
     mode: pick(THERMOSTAT_MODES),
     ...twist({ ...degrees, earlyStartMs: 1, earlyStartMsMax: 1 }),
   };
   const room = { isEarly: false, isOccupied: false, isWindowOpen: pick([true, false, false]) };
   const climate = pick([
-    { thermostat: { ...room, ...pick([{ today: 1e308 }, { workInMs: -1 }, { workInMs: 1 }]) } },
+    {
+      thermostat: {
+        ...room,
+        ...pick([
+          { today: 1e308 },
+          { workInMs: -1 },
+          { workInMs: 1 },
+          { workInMs: 0, unusedForMs: 1e308 },
+        ]),
+      },
+    },
     { demand: { room: pick(TEXTS), claim: pick([0, 3, 1e308]) } },
   ]);
   const opposite = pick([undefined, { claim: pick([0, -1]), mayRun: false, isUnknown: true }]);

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import test from "node:test";
 import { promisify } from "node:util";
+import { WEEKDAYS } from "#base/time/week";
 import type {
   DeviceDetailsDocument,
   DeviceDocument,
@@ -199,11 +200,14 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await waitForText(thermostat, /Target 21\.0°.*Now 12\.0°Off\./);
       await tap("Raise the target");
       await waitForText(thermostat, /21\.5°.*Off\..*To use this target, turn the thermostat on/);
-      await tap("More thermostat actions");
       await tap("Resume schedule");
       await waitForText(thermostat, /Target 21\.0°/);
-      await tap("Turn the thermostat on");
-      await waitForText(thermostat.locator(":focus"), /^Using the eco temperature\.$/);
+      await waitForText(thermostat, /Only administrators .* can turn the thermostat on/);
+      assert.equal(await thermostat.getByRole("radio").count(), 0);
+      assert.equal(await thermostat.getByRole("button", { name: "Turn the" }).count(), 0);
+      await page.evaluate('location.hash = "#/room/lab"');
+      await press("Turn the thermostat on");
+      await waitForText(page.locator(".thermostat :focus"), /^Using the eco temperature\.$/);
       await waitForText(visitor.locator(".room-week dl"), /^TodayHoliday/);
       await tap("Use 21.0° until midnight");
       await thermostat.getByRole("button", { name: "Resume schedule" }).waitFor();
@@ -222,7 +226,10 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await visitor.getByText("Recent activity").click();
       await waitForText(visitor.locator(".actuators details"), /\d\d:\d\d on /);
       await tap("More thermostat actions");
-      await tap("Save as comfort temperature");
+      assert.equal(await thermostat.getByText("Save as comfort temperature").count(), 0);
+      await visitor.keyboard.press("Escape");
+      await press("More thermostat actions");
+      await press("Save as comfort temperature");
       await waitForText(visitor.locator(".room-week"), /Comfort 21\.5°/);
       await waitForText(thermostat, /21\.5° until midnight.*Set by [^U]*$/);
       const raise = thermostat.getByRole("button", { name: "Raise the target" });
@@ -234,7 +241,6 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       assert.equal(await card(visitor, "Lab").locator(".target, .target-line").count(), 0);
 
       await lab.setOffice({ week: { holidays: [] } });
-      await page.evaluate('location.hash = "#/room/lab"');
       await unfold("Change this room's hours");
       await page.getByRole("checkbox", { name: "Sunday" }).check();
       await press("Save");
@@ -244,6 +250,21 @@ test("an administrator adopts, renames, moves, calibrates and removes another Pi
       await looksRight("thermostat");
       await press("Use the office's hours");
       await page.getByText("This room follows the office's working hours").waitFor();
+
+      await unfold("Change this room's hours");
+      await unfold("Set up standby");
+      await page.getByLabel("Standby offset").selectOption({ label: "4\u00a0°F" });
+      await press("Save");
+      await page.getByText("Standby has no effect").waitFor();
+      await until("it has standby", async () => (await stored())?.standby_offset === 2.2222);
+
+      const hours = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"]));
+      await lab.send("PATCH", "/v1/thermostats/lab", { hours });
+      await lab.send("POST", "/v1/readings", { sensor: "box", kind: "motion", value: false });
+      await page.locator(".actuators").getByRole("radio", { name: "Automatic" }).click();
+      await waitForText(page.locator(".thermostat"), /On standby at 66\.7°/);
+      await waitForText(card(visitor, "Lab"), /Standby/);
+      await looksRight("standby");
     },
   );
 

@@ -30,6 +30,8 @@ const REASONS: Readonly<Record<SentenceName, Reason>> = {
   target: { ...THERMOSTAT, aim: "working" },
   eco: { ...THERMOSTAT, aim: "eco" },
   early: { ...THERMOSTAT, aim: "early" },
+  standby: { ...THERMOSTAT, aim: "standby" },
+  "standby-regulated": { type: "valve", kind, target: 21, aim: "standby" },
   frost: { ...MEASURED, type: "frost" },
   waiting: { ...MEASURED, type: "waiting" },
   valve: { type: "valve", kind, target: 21 },

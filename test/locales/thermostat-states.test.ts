@@ -29,6 +29,7 @@ const CASES: readonly (readonly [SentenceName, Partial<Thermostat>])[] = [
   ...THERMOSTAT_STATES.map((state) => [state, { state }] as const),
   ["working_timed", { until }],
   ["early_timed", { state: "early", until }],
+  ["standby_timed", { state: "standby", until }],
   ["eco_timed", { state: "eco", until }],
   ["today", { state: "today", until }],
   ["today-eco", { state: "today", preset: "eco" }],

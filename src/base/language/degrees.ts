@@ -9,8 +9,12 @@ export function fromCelsius(degC: number, degrees: Degrees): number {
 
 /** It has four decimals. With two, 71 °F would come back as 71.01 °F. */
 export function toCelsius(value: number, degrees: Degrees): number {
-  const { freezing, factor } = SCALES[degrees];
-  return Number(((value - freezing) / factor).toFixed(4));
+  return differenceToCelsius(value - SCALES[degrees].freezing, degrees);
+}
+
+/** The inverse of `differenceIn`, with four decimals. */
+export function differenceToCelsius(difference: number, degrees: Degrees): number {
+  return Number((difference / SCALES[degrees].factor).toFixed(4));
 }
 
 /** The distance between two temperatures: 1 °C warmer is 1.8 °F warmer. */

@@ -13,7 +13,10 @@ export interface User extends AccessDocument {
   readonly visitor: AccessDocument["you"];
 }
 
-/** "use": set targets and register one's own phone. "switch": switch actuators manually. */
+/**
+ * With "use", a person can set targets and register their phone. With "switch", they can also
+ * switch actuators manually, and change a thermostat's mode and comfort temperatures.
+ */
 export type Right = "use" | "switch" | "administer";
 
 /** The pause before the next attempt if the Pi did not answer. */

@@ -9,6 +9,7 @@ import { Icon } from "../parts/icon.tsx";
 import type { Column } from "../table/columns.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { savingOf } from "../thermostats/badge.tsx";
 import {
   currentTemperature,
   LimitColour,
@@ -132,7 +133,7 @@ const DayCell = memo(function Day({ room }: Pick<RoomRow, "room">) {
 function ThermostatCell({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
-  const { state, action, setpoint, preset, override } = thermostat;
+  const { state, action, setpoint, override } = thermostat;
   const value = setpoint === null ? undefined : format.temperature(setpoint);
 
   if (action === "heating" || action === "cooling") {
@@ -151,6 +152,6 @@ function ThermostatCell({ thermostat }: { readonly thermostat: ThermostatDocumen
   if (action === "unknown" || state === "unknown" || value === undefined) {
     return <span class="muted">{t("presences.unknown")}</span>;
   }
-  const text = t(preset === "eco" ? "roomList.ecoAt" : "roomList.idleAt", { value });
+  const text = t(`roomList.${savingOf(thermostat) ?? "idle"}At`, { value });
   return <span class="muted room-action">{text}</span>;
 }

@@ -109,7 +109,7 @@ function RoomPage({ office, document }: Props) {
               <BookingList calendar={calendar} />
             </section>
           )}
-          {thermostat && <Week thermostat={thermostat} />}
+          {thermostat && <Week room={document} thermostat={thermostat} />}
         </div>
       </div>
     </>

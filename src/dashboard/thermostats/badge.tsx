@@ -9,8 +9,14 @@ import { useTexts } from "../texts/locale.ts";
 export function appliedTarget(room: RoomDocument, thermostat?: ThermostatDocument) {
   const target = room.followed_targets.includes("temperature") && room.targets.temperature?.value;
   if (thermostat === undefined) return typeof target === "number" ? target : undefined;
-  const { setpoint, state, preset } = thermostat;
-  return setpoint === null || state === "frost" || preset === "eco" ? undefined : setpoint;
+  const { setpoint, state } = thermostat;
+  return setpoint === null || state === "frost" || savingOf(thermostat) ? undefined : setpoint;
+}
+
+/** Returns the way in which a thermostat is currently saving energy, if any. */
+export function savingOf({ state, preset }: ThermostatDocument): "standby" | "eco" | undefined {
+  if (state === "standby") return state;
+  return preset === "eco" ? preset : undefined;
 }
 
 const ICONS = {
@@ -20,14 +26,16 @@ const ICONS = {
   heating: "heating",
   cooling: "cooling",
   eco: "eco",
+  standby: "eco",
 } as const;
 
 /** An icon and a word for what a thermostat does. Nothing while the room just has its target. */
 export function ThermostatBadge({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const t = useTexts("common");
-  const { state, action, preset } = thermostat;
+  const { state, action } = thermostat;
+  const saving = savingOf(thermostat);
   const work = action === "heating" || action === "cooling" ? action : undefined;
-  const usual = work ?? (preset === "eco" ? preset : undefined);
+  const usual = work ?? saving;
   const badge = state === "off" || state === "frost" || state === "window" ? state : usual;
   if (badge === undefined || state === "unknown") return null;
   return (
@@ -35,7 +43,7 @@ export function ThermostatBadge({ thermostat }: { readonly thermostat: Thermosta
       <Icon name={ICONS[badge]} />{" "}
       <span>
         {t(`thermostatBadges.${badge}`)}
-        {badge === work && preset === "eco" && ` · ${t("thermostatBadges.eco")}`}
+        {badge === work && saving && ` · ${t(`thermostatBadges.${saving}`)}`}
       </span>
     </p>
   );

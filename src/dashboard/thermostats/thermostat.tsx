@@ -9,7 +9,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { nextChangeText, reasonOf } from "../control/actuators.tsx";
-import { HowToGetPermission } from "../forms/allowed.tsx";
+import { HowToGetPermission, SignInNote } from "../forms/allowed.tsx";
 import { CardError, Segmented } from "../parts/controls.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -33,7 +33,9 @@ export function Thermostat({ office, room, thermostat }: Props) {
   // The thermostat's copy of this reading arrives seconds later.
   const reading = room.readings.temperature;
   const temperature = reading === undefined || reading.stale ? null : Number(reading.value);
-  const isAllowed = may(useUser(), "use", key);
+  const user = useUser();
+  const isAllowed = may(user, "use", key);
+  const mayConfigure = may(user, "switch", key);
   const last = lastTarget(room);
   const today = typeof last?.value === "number" ? last.value : null;
   const isTargetUnused = mode === "off" && today !== null;
@@ -41,7 +43,8 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const isFault =
     (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
   const isEco = preset === "eco" && mode !== "off";
-  const shown = isEco ? eco : target;
+  const standby = state === "standby" ? thermostat.setpoint : null;
+  const shown = isEco ? eco : (standby ?? target);
   const save = async (update: ThermostatUpdate) => {
     const result = await send("PATCH", `/v1/thermostats/${key}`, update);
     setError(result.ok ? "" : errorText(result, tCommon));
@@ -54,11 +57,11 @@ export function Thermostat({ office, room, thermostat }: Props) {
 
   // The first action that applies is a button, and the others are in the menu.
   const all: readonly (readonly [applies: boolean, text: string, update: ThermostatUpdate])[] = [
-    [mode === "off", t("turnOn"), { mode: modes.at(-1) ?? mode }],
+    [mayConfigure && mode === "off", t("turnOn"), { mode: modes.at(-1) ?? mode }],
     [isByPerson, t("backToSchedule"), { preset: "schedule" }],
-    [today !== null, t("makeComfort"), { comfort: today ?? target }],
+    [mayConfigure && today !== null, t("makeComfort"), { comfort: today ?? target }],
     [
-      isEco && !isByPerson,
+      (isEco || standby !== null) && !isByPerson,
       t("comfortToday", { value: format.temperature(target) }),
       { preset: "comfort" },
     ],
@@ -79,7 +82,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
     <section class={`panel thermostat ${mode}`} aria-labelledby="thermostat-title">
       <div class="thermostat-head">
         <h3 id="thermostat-title">{t("title")}</h3>
-        {isAllowed && (
+        {mayConfigure && (
           <Segmented
             title={t("mode")}
             options={modes.map((value) => [value, t(`modes.${value}`)])}
@@ -118,6 +121,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
         ))}
       {isByPerson && last && <TargetActions room={key} target={last} dial={shown} />}
       {!isAllowed && <HowToGetPermission to="use" />}
+      {isAllowed && !mayConfigure && mode === "off" && <SignInNote text={t("whoMayTurnOn")} />}
       {isAllowed && main && (
         <div class="thermostat-actions">
           <button

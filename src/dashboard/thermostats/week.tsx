@@ -2,6 +2,7 @@ import "./week.css";
 import { useState } from "preact/hooks";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "#base/time/week";
+import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/use-now.ts";
@@ -13,6 +14,7 @@ import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { dayTexts, WeekHours } from "../forms/week-hours.tsx";
 import { Folded } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
+import { Standby } from "./standby.tsx";
 
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
 /** Holidays are listed this far ahead, and at most this many. */
@@ -21,8 +23,13 @@ const HOLIDAYS_MAX = 4;
 
 type Settings = { readonly values: { readonly week?: { readonly holidays?: readonly string[] } } };
 
+interface Props {
+  readonly room: RoomDocument;
+  readonly thermostat: ThermostatDocument;
+}
+
 /** The next seven days of a room, in the office's time zone. Each row also reads as a text. */
-export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }) {
+export function Week({ room, thermostat }: Props) {
   const { format } = useLocale();
   const t = useTexts("week");
   const { hours, time_zone: zone, comfort, comfort_cooling = comfort, eco, mode } = thermostat;
@@ -87,6 +94,7 @@ export function Week({ thermostat }: { readonly thermostat: ThermostatDocument }
         {isAdministrator && <a href="#/settings/hours">{t("officeWeek")}</a>}
       </p>
       {isAdministrator && <OwnHours thermostat={thermostat} />}
+      <Standby room={room} thermostat={thermostat} />
     </section>
   );
 }

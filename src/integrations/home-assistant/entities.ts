@@ -186,7 +186,9 @@ export function thermostatComponent(
  * The keys of a room's state for its thermostat. As with Home Assistant's own thermostats, the
  * temperature is that of the preset, and it stays while the thermostat is off or a window is open.
  */
-export function thermostatState({ mode, action, preset, target, eco }: ThermostatDocument) {
+export function thermostatState(thermostat: ThermostatDocument) {
+  const { mode, action, preset, state, setpoint, eco } = thermostat;
+  const target = state === "standby" && setpoint !== null ? setpoint : thermostat.target;
   return {
     thermostat_mode: MODES[mode],
     thermostat_action: action === "unknown" ? null : action,

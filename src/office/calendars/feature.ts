@@ -172,6 +172,18 @@ export class Calendars {
   }
 
   /**
+   * Returns the start of a room's current or next booking in Unix time, or Infinity if there is
+   * none. Returns undefined if the room's calendar can't be read.
+   */
+  nextBookingMs(room: string, nowMs: Millis): Millis | undefined {
+    if (!this.fetcher.calendars(this.context.replica).has(room)) return Infinity;
+    if (this.nowIn(room, undefined) === "unknown") return undefined;
+
+    const { bookings = [] } = this.fetcher.rowOf(room)?.value ?? {};
+    return bookings.find(({ toMs }) => toMs > nowMs)?.fromMs ?? Infinity;
+  }
+
+  /**
    * The times for which a room has to be warm, sorted. A booking for whole days tells no time at
    * which people come, so it warms nothing.
    */

@@ -198,13 +198,15 @@ function gainOf(runMs: Millis): number {
 
 /**
  * Returns the temperature that a room should reach, in °C. During frost protection, the room's
- * regular target may be higher than the frost target, so we take the higher of the two.
+ * regular target may be higher than the frost target, so we take the higher of the two. Standby is
+ * ignored, so that its lower target can't save an ineffective heater from being limited.
  */
 function setpointOf({ thermostat }: ActuatorPolicy, facts: MeasuredFacts, degC: number): number {
   if (thermostat === undefined || facts.thermostat === undefined) return -Infinity;
   const room = { temperature: degC, isHeating: true };
   const { heatTo = -Infinity } = aimOf(thermostat, facts.thermostat, room);
-  const withoutFrost = aimOf({ ...thermostat, frost: undefined }, facts.thermostat, room);
+  const regular = { ...thermostat, frost: undefined, standbyOffset: undefined };
+  const withoutFrost = aimOf(regular, facts.thermostat, room);
   return Math.max(heatTo, withoutFrost.heatTo ?? -Infinity);
 }
 

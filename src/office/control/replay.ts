@@ -35,7 +35,7 @@ const UNKNOWN: readonly Reason["type"][] = ["no-reading", "no-occupancy"];
 /**
  * Applies a rule or a thermostat to the last `forMs` of a room's readings, at the finest stored
  * resolution. It uses the same code that switches actuators. Past targets and working hours aren't
- * stored, so the current ones are used.
+ * stored, so the current ones are used. Bookings are ignored.
  */
 export async function replay(
   { use, clock }: FeatureContext,
@@ -88,6 +88,7 @@ export async function replay(
           workInMs: period.isWorking ? 0 : (period.untilMs ?? Infinity) - atMs,
           isEarly: period.isEarly,
           isOccupied: people === "taken",
+          unusedForMs: people === "empty" ? Infinity : undefined,
           isWindowOpen: points.slice(2).some((closed) => closed && closed.mean < 0.5),
         },
       });

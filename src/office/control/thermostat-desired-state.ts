@@ -149,14 +149,19 @@ function regulateUnit(
   const isWaiting =
     doubt === "stale" && facts.state !== "on" && (aim === "eco" || aim === "no-clock");
   if (isWaiting) return safeState(policy, doubt);
-  return on({ type: "unit", kind: "temperature", target }, CLAIMS.schedule);
+  return on({ type: "unit", kind: "temperature", target, ...markStandby(aim) }, CLAIMS.schedule);
 }
 
 /** Decides for a radiator valve, which stays on and follows its setpoint. */
-function regulateValve({ target, value, doubt }: Regulation): Claimed {
+function regulateValve({ aim, target, value, doubt }: Regulation): Claimed {
   // In a warm room, a valve keeps its setpoint but drops its claim, so that cooling can run.
   const claim = doubt === undefined && value >= target ? CLAIMS.none : CLAIMS.schedule;
-  return on({ type: "valve", kind: "temperature", target }, claim);
+  return on({ type: "valve", kind: "temperature", target, ...markStandby(aim) }, claim);
+}
+
+/** Other states add nothing to the reason, because stored switch events contain its hash. */
+function markStandby(aim: Aim["state"]): { readonly aim?: "standby" } {
+  return aim === "standby" ? { aim } : {};
 }
 
 /** Decides for a heater or cooler that can only be switched on and off. */

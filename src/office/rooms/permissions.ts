@@ -22,12 +22,11 @@ export const roomPermissions = [
     return requester.kind === "token" || isVisitorTarget(key.kind, value.value);
   }),
 
+  // These settings are permanent, whereas a visitor's change to a thermostat must end at midnight.
   permission(thermostatTable, ({ key, value }, requester, replica) => {
-    if (value === undefined || key.field === "hours") return false;
-    if (!mayUseRoom(requester, key.room, replica)) return false;
-    return (
-      requester.kind === "token" || key.field === "mode" || isVisitorTarget("temperature", value)
-    );
+    if (value === undefined || key.field === "hours" || key.field === "standby_offset")
+      return false;
+    return requester.kind === "token" && mayUseRoom(requester, key.room, replica);
   }),
 ];
 

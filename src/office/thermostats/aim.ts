@@ -18,6 +18,8 @@ export const thermostatPolicySchema = v.strictObject({
   /** How much earlier it starts for each degree that is missing, and at most. */
   earlyStartMs: finite,
   earlyStartMsMax: finite,
+  /** How far standby moves the setpoints. It is undefined if standby is off. */
+  standbyOffset: v.optional(finite),
 });
 export type ThermostatPolicy = v.InferOutput<typeof thermostatPolicySchema>;
 
@@ -30,6 +32,11 @@ export const thermostatFactsSchema = v.strictObject({
   /** The early start has begun. It then lasts, although fewer degrees are missing. */
   isEarly: v.boolean(),
   isOccupied: v.boolean(),
+  /**
+   * The time until the next booking of an empty room, or 0 during a booking. It is undefined unless
+   * the room is known to be empty and its bookings are known, so any doubt prevents standby.
+   */
+  unusedForMs: v.optional(finite),
   isWindowOpen: v.boolean(),
 });
 export type ThermostatFacts = v.InferOutput<typeof thermostatFactsSchema>;
@@ -64,11 +71,27 @@ export function aimOf(
   if (mode === "off") return { state: "off" };
   if (facts.isWindowOpen) return { state: "window" };
   if (today !== undefined) return aimAt(policy, "today", today);
-  if (workInMs === 0) return aimAt(policy, "working", "comfort");
+  if (workInMs === 0) return aimDuringWork(policy, facts);
   if (facts.isOccupied) return aimAt(policy, "occupied", "comfort");
   if (workInMs === undefined) return aimAt(policy, "no-clock", "eco");
   const earlyMs = facts.isEarly ? policy.earlyStartMsMax : earlyStartMs(policy, room.temperature);
   return workInMs <= earlyMs ? aimAt(policy, "early", "comfort") : aimAt(policy, "eco", "eco");
+}
+
+function aimDuringWork(policy: ThermostatPolicy, facts: ThermostatFacts): Aim {
+  if (policy.standbyOffset === undefined) return aimAt(policy, "working", "comfort");
+  if (facts.isOccupied) return aimAt(policy, "occupied", "comfort");
+  if (facts.unusedForMs === undefined) return aimAt(policy, "working", "comfort");
+  if (facts.unusedForMs <= recoveryMs(policy)) return aimAt(policy, "booked", "comfort");
+  return aimAt(policy, "standby", "standby");
+}
+
+/**
+ * How long before a booking standby ends. This doesn't depend on the room's temperature, so that a
+ * room that is warming up can't fall back into standby.
+ */
+export function recoveryMs(policy: ThermostatPolicy): Millis {
+  return Math.min(policy.earlyStartMsMax, (policy.standbyOffset ?? 0) * policy.earlyStartMs);
 }
 
 /** How long before working hours a room with this temperature has to begin. */
@@ -93,16 +116,28 @@ export function ecoOf(policy: ThermostatPolicy, temperature = Number.NaN): numbe
   return (isCooled ? coolTo : heatTo) ?? coolTo ?? policy.eco;
 }
 
-/** The setpoints for a target. Eco never asks for more than the comfort temperature does. */
+/**
+ * The setpoints for a target. Eco never asks for more than the comfort temperature does, and
+ * standby always lies between the two.
+ */
 function aimAt(
-  { mode, comfort, comfortCooling = comfort, eco, ecoCooling, frost = -Infinity }: ThermostatPolicy,
+  policy: ThermostatPolicy,
   state: ThermostatState,
-  target: number | Preset,
+  target: number | Preset | "standby",
 ): Aim {
+  const { mode, comfort, comfortCooling = comfort, eco, ecoCooling } = policy;
+  const { frost = -Infinity, standbyOffset = 0 } = policy;
   const gap = mode === "auto" ? AUTO_GAP : 0;
   const warm = Math.max(comfortCooling, comfort + gap);
+  const lowered = Math.max(
+    Math.round(100 * (comfort - standbyOffset)) / 100,
+    eco,
+    frost + FROST_MARGIN,
+  );
+  const raised = Math.min(warm + standbyOffset, ecoCooling);
   const presets = {
     comfort: [comfort, warm],
+    standby: [Math.min(lowered, comfort), Math.max(raised, warm)],
     eco: [Math.min(eco, comfort), Math.max(ecoCooling, warm)],
   } as const;
   const [heatTo, wanted] = typeof target === "number" ? [target, target + gap] : presets[target];

@@ -76,6 +76,8 @@ export function comfortIn(
     // Most rooms are within their limits, and then nobody needs the work of reading the week.
     get applies() {
       if (view.occupancy?.state === "taken") return true;
+      // Standby lets an empty room leave the range on purpose.
+      if (view.occupancy?.state === "empty" && thermostats.usesStandby(view.room)) return false;
       return hasClock && workingPeriod(thermostats.weekOf(view.room), nowMs).isWorking;
     },
   };

@@ -1,8 +1,8 @@
 // Thermostats: the temperature that each room with heating or cooling aims at, and why.
 //
-// People set the mode, the comfort temperature, a target for today and a room's own hours, which
-// `rooms/targets` keeps. Every Pi computes the setpoint from these, the office's week and the
-// bookings (`aim.ts`), and control switches by it.
+// People set the mode, the comfort temperature, standby, a target for today and a room's own hours,
+// which `rooms/targets` keeps. Every Pi computes the setpoint from these, the office's week, the
+// room's occupancy and its bookings (`aim.ts`), and control switches by it.
 // Only the beginning of an early start is written, by the Pi that switches.
 //
 // When a Pi dies, nothing of a thermostat is lost.

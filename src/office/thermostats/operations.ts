@@ -9,7 +9,6 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
-import { checkVisitorTarget } from "../rooms/targets/targets.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { presetChange, shownComfortChanges } from "./changes.ts";
 import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./schemas.ts";
@@ -36,7 +35,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
   }),
   operation({
     at: "PATCH /v1/thermostats/{room}",
-    summary: "Update a thermostat's mode, comfort temperatures, preset or working hours",
+    summary: "Update a thermostat's mode, comfort temperatures, preset, standby or working hours",
     needs: "use",
     params,
     body: thermostatBody,
@@ -48,7 +47,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       422: "The room has no devices that support this mode.",
     },
     run: async ({ params, body, caller, context }, thermostats) => {
-      const { mode, comfort, comfort_cooling, preset, hours } = body;
+      const { mode, comfort, comfort_cooling, standby_offset, preset, hours } = body;
       const now = thermostatOf(params.room, thermostats);
       const { room } = now;
       orRefuse(thermostats.check(room, mode));
@@ -56,11 +55,16 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       const next = { ...now, mode: mode ?? now.mode };
       const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
       const changes: Change[] = [];
-      if (mode !== undefined) changes.push(thermostatTable.change({ room, field: "mode" }, mode));
+      // Visitors can't change the mode, but an answer of `/v1/ask` repeats it beside a preset.
+      const isRepeated = caller.kind === "visitor" && preset !== undefined && mode === now.mode;
+      if (mode !== undefined && !isRepeated)
+        changes.push(thermostatTable.change({ room, field: "mode" }, mode));
       if (comfort !== undefined)
         changes.push(...shownComfortChanges(next, comfort, preset ? null : before));
       if (comfort_cooling !== undefined)
         changes.push(thermostatTable.change({ room, field: "comfort_cooling" }, comfort_cooling));
+      if (standby_offset !== undefined)
+        changes.push(thermostatTable.change({ room, field: "standby_offset" }, standby_offset));
       if (preset)
         changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
       if (hours === null) changes.push(thermostatTable.change({ room, field: "hours" }, undefined));
@@ -83,8 +87,11 @@ function patchHours(current: WrittenHours, patch: Values, { use }: Call["context
 
 /** The ETag of a thermostat covers its lasting settings, but not what it is doing. */
 function thermostatVersion({ params }: Call<{ room: string }>, thermostats: Thermostats): unknown {
-  const { mode, comfort, comfort_cooling, hours } = thermostatOf(params.room, thermostats);
-  return [mode, comfort, comfort_cooling, hours];
+  const { mode, comfort, comfort_cooling, standby_offset, hours } = thermostatOf(
+    params.room,
+    thermostats,
+  );
+  return [mode, comfort, comfort_cooling, standby_offset, hours];
 }
 
 function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocument {
@@ -100,15 +107,13 @@ function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocumen
 export function checkThermostatChanges(
   changes: readonly Change[],
   thermostats: Thermostats,
-  { kind, role }: Requester,
+  { role }: Requester,
 ): void {
   const isLimited = role !== "admin";
   for (const { key, value } of thermostatTable.writtenBy(changes)) {
     const hasOne = thermostats.policyOf(key.room) !== undefined;
     const mode = typeof value === "string" ? value : undefined;
     if (isLimited || (hasOne && changes.length === 1)) orRefuse(thermostats.check(key.room, mode));
-    if (kind === "visitor" && typeof value === "number")
-      orRefuse(checkVisitorTarget("temperature", value));
   }
   for (const { key, value } of targetTable.writtenBy(changes)) {
     if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.choices.checkDate(key));

@@ -72,6 +72,11 @@ export const thermostatSchema = v.object({
       "`comfort` has the same value.",
   ),
   eco: described(v.number(), "The eco temperature, which applies at all other times."),
+  standby_offset: described(
+    v.number(),
+    "How many degrees the setpoint moves towards the eco temperature while the room isn't being " +
+      "used during working hours. Standby is off if this is 0.",
+  ),
   setpoint: described(
     v.nullable(v.number()),
     "The temperature that the thermostat is currently aiming for. This is null if the " +
@@ -80,7 +85,7 @@ export const thermostatSchema = v.object({
   state: described(
     word(SHOWN_STATES),
     "The reason for the setpoint. `unknown` means that the Pi that controls the room's " +
-      "devices can't be reached.",
+      "devices can't be reached. `booked` means that a booking keeps an empty room out of standby.",
   ),
   preset: described(
     v.nullable(word(PRESETS)),
@@ -131,10 +136,15 @@ export const thermostatBody = v.pipe(
       v.pipe(v.number("Use a number."), v.finite()),
       "The comfort temperature for cooling, in °C.",
     ),
+    standby_offset: optionalField(
+      v.pipe(v.number("Use a number."), v.finite()),
+      "How far standby moves the setpoint of an unused room, from 0 (off) to 10 °C. Only " +
+        "administrators can change it.",
+    ),
     preset: optionalField(
       v.picklist(CHOICES, 'Use "comfort", "eco" or "schedule".'),
       "The presets `comfort` and `eco` last until midnight. `schedule` clears today's target " +
-        "and returns to the schedule.",
+        "and returns to the schedule. This is the only field that visitors can change.",
     ),
     hours: optionalField(
       v.nullable(hoursPatch),
@@ -143,6 +153,6 @@ export const thermostatBody = v.pipe(
         "change the hours.",
     ),
   }),
-  v.examples([{ mode: "heat" }]),
+  v.examples([{ preset: "comfort" }]),
 );
 export type ThermostatUpdate = v.InferOutput<typeof thermostatBody>;

@@ -28,7 +28,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { isDoing, isOutOfReach, isRunning, overrideIn, presentRow } from "./actuator-state.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
-import { aimOf, earlyStartMs, ecoOf, nearerSetpoint } from "./aim.ts";
+import { aimOf, earlyStartMs, ecoOf, nearerSetpoint, recoveryMs } from "./aim.ts";
 import { nextChangeDocument, nextChangeOfRoom } from "./next-changes.ts";
 import type { ThermostatDocument, ThermostatUpdate } from "./schemas.ts";
 import {
@@ -38,14 +38,14 @@ import {
 } from "./shared/states.ts";
 import { earlyStartTable } from "./tables.ts";
 
-/** Stands for working hours that don't begin in the next weeks. */
+/** Stands for working hours or a booking that won't begin in the next weeks. */
 const FAR_MS = 365 * DAY_MS;
 /** The expected start of heating is rounded to this, because it moves with each reading. */
 const START_STEP_MS = 10 * MINUTE_MS;
 
 const UNKNOWN = { state: "unknown", action: "unknown", until: null } as const;
 
-/** Reads the thermostats of the office, and sets them for visitors. */
+/** Reads the thermostats of the office, and sets them for MQTT. */
 export class Thermostats {
   readonly choices: ThermostatChoices;
 
@@ -134,8 +134,15 @@ export class Thermostats {
       workInMs: nowMs < CLOCK_SET_S * SECOND_MS ? undefined : workInMs,
       isEarly: isNear && [...replica.origins()].some(hasBegun),
       isOccupied: view?.occupancy?.state === "taken",
+      unusedForMs: isWorking ? this.unusedForMs(view, nowMs) : undefined,
       isWindowOpen: view?.isWindowOpen === true,
     };
+  }
+
+  /** Whether a room's thermostat is on, and goes to standby while the room isn't being used. */
+  usesStandby(room: string): boolean {
+    if (this.standbyOffsetOf(room) === undefined) return false;
+    return (this.policyOf(room)?.mode ?? "off") !== "off";
   }
 
   /** Tells all Pis that a room's early start has begun, so that it lasts until working hours. */
@@ -170,6 +177,22 @@ export class Thermostats {
     return { isWorking, untilMs: isWorking ? next.toMs : next.fromMs, isBooking: true };
   }
 
+  /** See `ThermostatFacts`. Only standby needs this fact, so other rooms don't compute it. */
+  private unusedForMs(view: RoomView | undefined, nowMs: Millis): Millis | undefined {
+    if (view?.occupancy?.state !== "empty") return undefined;
+    if (this.standbyOffsetOf(view.room) === undefined) return undefined;
+
+    const bookedMs = this.context.use(calendarsFeature).nextBookingMs(view.room, nowMs);
+    if (bookedMs === undefined) return undefined;
+    return Math.min(FAR_MS, Math.max(0, Math.ceil(bookedMs - nowMs)));
+  }
+
+  /** Returns the offset in °C, or undefined if standby is off. */
+  private standbyOffsetOf(room: string): number | undefined {
+    const offset = thermostatTable.get(this.context.replica, { room, field: "standby_offset" });
+    return typeof offset === "number" && offset > 0 ? offset : undefined;
+  }
+
   private ownHours(room: string): WrittenHours | undefined {
     const own = thermostatTable.get(this.context.replica, { room, field: "hours" });
     return typeof own === "object" ? own : undefined;
@@ -185,6 +208,7 @@ export class Thermostats {
       // Only the mode auto can have two aims. In the mode cool, `comfort` is the one for cooling.
       comfortCooling: mode === "auto" && cooling > heating ? cooling : undefined,
       frost: equipment.heating.length > 0 ? frost : undefined,
+      standbyOffset: this.standbyOffsetOf(room),
     };
   }
 
@@ -205,8 +229,12 @@ export class Thermostats {
     const calm = { ...facts, isWindowOpen: false };
     const chosen = aimOf({ ...policy, frost: undefined }, calm, { temperature, isHeating }).state;
     const { today } = facts;
-    const hasTwoAims = policy.comfortCooling !== undefined && typeof today !== "number";
-    const untilMs = this.endOf(state, room, earlyStartMs(policy, temperature));
+    const hasTwoAims =
+      state === "standby" || (policy.comfortCooling !== undefined && typeof today !== "number");
+    const untilMs =
+      state === "standby"
+        ? this.endOfStandby(room, policy)
+        : this.endOf(state, room, earlyStartMs(policy, temperature));
     const hours = this.ownHours(room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
     const document = {
@@ -221,6 +249,7 @@ export class Thermostats {
         comfort_cooling: this.policyWith(room, equipment, "cool").comfort,
       }),
       eco: ecoOf(policy, temperature),
+      standby_offset: policy.standbyOffset ?? 0,
       setpoint: (hasTwoAims ? nearerSetpoint(aim, temperature) : (heatTo ?? coolTo)) ?? null,
       state,
       preset: chosen === "today" && typeof today === "string" ? today : PRESET_OF[chosen],
@@ -297,6 +326,14 @@ export class Thermostats {
     return needed.every(isHeld) ? needed[0] : undefined;
   }
 
+  /** When standby will end for a booking, if that happens before working hours are over. */
+  private endOfStandby(room: string, policy: ThermostatPolicy): Millis | undefined {
+    const nowMs = this.nowMs();
+    const bookedMs = this.context.use(calendarsFeature).nextBookingMs(room, nowMs) ?? Infinity;
+    const endMs = Math.floor(bookedMs - recoveryMs(policy));
+    return endMs < (this.periodOf(room, nowMs).untilMs ?? Infinity) ? endMs : undefined;
+  }
+
   /** When a state is expected to end, if the time decides that. */
   private endOf(state: ThermostatState, room: string, earlyMs: Millis): Millis | undefined {
     const week = this.weekOf(room);
@@ -320,6 +357,8 @@ const PRESET_OF: Readonly<Record<ThermostatState, Preset | null>> = {
   off: null,
   window: null,
   today: null,
+  standby: null,
+  booked: "comfort",
   working: "comfort",
   occupied: "comfort",
   early: "comfort",

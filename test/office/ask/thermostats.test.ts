@@ -66,7 +66,7 @@ test("answers about a target say until when it lasts, and what the thermostat do
   assert.match(await ask("põe o lab a 22"), pt("setWhileOff"));
 });
 
-test("a visitor may do what the answers about the AC offer", async (context) => {
+test("a share link allows what the answers about the AC offer", async (context) => {
   const actuators = ["cooling", "heating"].map((kind) => ({
     name: `${kind}-1`,
     kind,
@@ -78,10 +78,11 @@ test("a visitor may do what the answers about the AC offer", async (context) => 
   const visitor = { ip: "192.0.2.50" };
   const ask = (question: string) =>
     pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURIComponent(question)}`, undefined, visitor);
+  const token = await pi.createToken({ name: "Rui", role: "use" });
   const follow = async (question: string) => {
     const { thermostat, target, answer } = await ask(question);
     const { room, ...update } = thermostat ?? assert.fail(answer);
-    await pi.call(`PATCH /v1/thermostats/${room}`, update, visitor);
+    await pi.call(`PATCH /v1/thermostats/${room}`, update, token);
     return [update.mode, update.preset, target?.value].filter(Boolean).join(" ");
   };
 

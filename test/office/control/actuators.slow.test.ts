@@ -148,10 +148,11 @@ test("people see on every node why a heater is on, and switch it only with permi
   assert.equal(await lab.write("POST", "/v1/readings", { ...reading, value: 19.9 }), 202);
   await shown("on", tooCold(19.9));
 
-  // A thermostat that is off says so, and the office's file has what a visitor has set.
+  // A thermostat that is off says so, and the office's file has its mode.
   assertFailed(await cli("target", "lab", "mode", "cool"), 1, /Choose off or heat/);
   const asVisitor = { method: "PATCH", body: '{"mode":"off"}', headers };
-  assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 200);
+  assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 401);
+  await target("lab", "mode", "off");
   assert.match(
     await target("lab", "23"),
     /until midnight\. .* lab comfort 23\n.* Off\..*\n.* mode heat/,
@@ -167,6 +168,8 @@ test("people see on every node why a heater is on, and switch it only with permi
   const imported = await cli("settings", "import", file, "--prune");
   assert.equal(imported.stdout, 'set thermostat/lab/mode\n  "off" -> "heat"\n');
   assert.match((await cli("why", "lab")).stdout, /^Thermostat in Lab: .*\n\nheater in Lab: /);
+  assert.match(await target("lab", "standby", "3.6F"), /Standby offset: 2 °C/);
+  assert.doesNotMatch(await target("lab", "standby", "off"), /Standby/);
 
   // Nobody knows the state when the heater's own Pi is off.
   await lab.end("SIGKILL");

@@ -184,3 +184,18 @@ test("adding a unit that may heat doesn't start it in a cold room", async (conte
 
   assert.deepEqual(sent(), []);
 });
+
+test("standby raises a unit's temperature, until someone comes in", async (context) => {
+  const { lab, pass, adopt, set, sent } = await warmLab(context);
+  await adopt();
+  await set({ mode: "cool" });
+  const usual = Number(sent()[0]);
+
+  lab.measure(0, { kind: "motion", sensor: "pir" });
+  assert.equal((await set({ standby_offset: 2 })).setpoint, 26);
+  assert.deepEqual(sent(), [usual + 2]);
+
+  lab.measure(1, { kind: "motion", sensor: "pir" });
+  await pass(1);
+  assert.deepEqual(sent(), [usual]);
+});

@@ -230,3 +230,19 @@ test("adding a valve that is open and asleep doesn't start its room's boiler", a
   assert.deepEqual([...sent], ["heat", "7"], "it only gets the frost protection temperature");
   assert.deepEqual(lab.device("boiler").changes, []);
 });
+
+test("standby turns a valve down and stops its boiler, until someone comes in", async (context) => {
+  const boiler = { ...QUICK, name: "boiler", kind: "heating", for_rooms: ["lab"] };
+  const { office, lab, valve, change, set, shown } = await heatedByValve(context, boiler);
+  change({ degC: 20 });
+  lab.measure(0, { kind: "motion", sensor: "pir" });
+
+  await set({ standby_offset: 2 });
+  await office.run(MINUTE_MS);
+  assert.deepEqual([valve.setpoint, (await shown("boiler")).state], [19, "off"]);
+  assert.match((await shown()).because, /standby at 19/);
+
+  lab.measure(1, { kind: "motion", sensor: "pir" });
+  await office.run(MINUTE_MS);
+  assert.deepEqual([valve.setpoint, (await shown("boiler")).state], [21, "on"]);
+});

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { SeededRandom } from "#base/random";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
+import { thermostatDesiredState } from "#office/control/thermostat-desired-state";
 import type { ThermostatFacts, ThermostatPolicy } from "#office/thermostats/aim";
 import { aimOf, earlyStartMs, ecoOf } from "#office/thermostats/aim";
+import { randomThermostatCase } from "../control/control-cases.ts";
 
 const POLICY: ThermostatPolicy = {
   mode: "heat",
@@ -73,4 +76,44 @@ test("cooling does not undo the heating against frost, even with a high frost li
     aim(19, { workInMs: 0 }, { mode: "cool", comfort: 17, frost: 18 }),
     "working - 20.2",
   );
+});
+
+test("standby needs a room that is known to be unused, and ends in time for a booking", () => {
+  const own = { mode: "auto", comfortCooling: 24, standbyOffset: 2 };
+  const unused = { workInMs: 0, unusedForMs: DAY_MS };
+
+  assert.equal(aim(20, unused), "working 21 -");
+  assert.equal(aim(20, unused, own), "standby 19 26");
+  assert.equal(aim(20, { workInMs: 0 }, own), "working 21 24");
+  assert.equal(aim(20, { ...unused, unusedForMs: 2 * HOUR_MS }, own), "booked 21 24");
+  assert.equal(aim(20, { ...unused, today: "comfort" }, own), "today 21 24");
+  assert.equal(aim(20, unused, { ...own, standbyOffset: 10 }), "standby 16 28");
+  assert.equal(aim(20, unused, { ...own, frost: 19 }), "standby 20 26");
+});
+
+test("standby never asks for a device that wouldn't run without it", () => {
+  const random = new SeededRandom(1);
+  const devices = [
+    {},
+    { isValve: true, kind: "heating" },
+    { isValve: true, unit: { mayHeat: true, isLeftAlone: false } },
+  ] as const;
+  let stopped = 0;
+
+  for (let count = 0; count < 3_000; count++) {
+    const { policy, facts } = randomThermostatCase(random);
+    const { thermostat = POLICY } = policy;
+    const unused = { ...facts, thermostat: { ...WEEKEND, workInMs: 0, unusedForMs: DAY_MS } };
+
+    for (const device of devices) {
+      const claimWith = (standbyOffset: number | undefined) => {
+        const own = { ...policy, ...device, thermostat: { ...thermostat, standbyOffset } };
+        return thermostatDesiredState(own, unused, undefined).claim;
+      };
+      const change = claimWith(10 * random.next()) - claimWith(undefined);
+      assert.ok(change <= 0, `case ${count}`);
+      if (change < 0) stopped += 1;
+    }
+  }
+  assert.ok(stopped > 10);
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, MINUTE_MS, SECOND_MS, WALL_MS_MAX } from "#base/time/time";
-import { thermostatTable } from "#office/rooms/targets/tables";
+import { THERMOSTAT_FIELDS, thermostatTable } from "#office/rooms/targets/tables";
 import { comfortChanges, presetChange } from "#office/thermostats/changes";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -30,21 +30,25 @@ async function twoPis(context: TestContext) {
   return { office, lab, hall, shown, heater, compareClocks };
 }
 
-test("visitors set a thermostat only while they may, and what they set stays", async (context) => {
+test("visitors can only change a thermostat until midnight, and only while they may", async (context) => {
   const { lab, shown } = await twoPis(context);
-  await lab.call(THERMOSTAT, { mode: "off", comfort: 20 }, VISITOR);
-  await assert.rejects(lab.call(THERMOSTAT, { mode: "heat", comfort: 29 }, VISITOR), {
-    status: 403,
-  });
+  await lab.call(THERMOSTAT, { mode: "heat" });
+  const values = { mode: "off", comfort: 20, comfort_cooling: 25, standby_offset: 2, hours: null };
+
+  for (const field of THERMOSTAT_FIELDS) {
+    const update = { [field]: values[field], preset: "comfort" };
+    await assert.rejects(lab.call(THERMOSTAT, update, VISITOR), { status: 401 }, field);
+  }
+  await lab.call(THERMOSTAT, { mode: "heat", preset: "eco" }, VISITOR);
 
   await lab.setOffice({ access: { visitors: "view" } });
-  await assert.rejects(lab.call(THERMOSTAT, { mode: "heat" }, VISITOR), { status: 401 });
+  await assert.rejects(lab.call(THERMOSTAT, { preset: "comfort" }, VISITOR), { status: 401 });
 
-  const { mode, comfort, target } = await shown();
-  assert.deepEqual([mode, comfort, target], ["off", 20, 20]);
+  const { mode, comfort, preset } = await shown();
+  assert.deepEqual([mode, comfort, preset], ["heat", 21, "eco"]);
 });
 
-test("an API token sets the thermostat of its room only, and never the hours", async (context) => {
+test("an API token sets the thermostat of its room only, and never hours or standby", async (context) => {
   const { lab, shown } = await twoPis(context);
   const own = await lab.createToken({ name: "Rui", role: "use", room: "lab" });
   const other = await lab.createToken({ name: "Eva", role: "use", room: "hall" });
@@ -56,6 +60,7 @@ test("an API token sets the thermostat of its room only, and never the hours", a
   for (const hours of [(await shown()).hours, null]) {
     await assert.rejects(lab.call(THERMOSTAT, { hours }, own), { status: 403 });
   }
+  await assert.rejects(lab.call(THERMOSTAT, { standby_offset: 2 }, own), { status: 403 });
 
   await lab.call(`DELETE /v1/tokens/${own.id}`);
   const { mode, comfort } = await shown();

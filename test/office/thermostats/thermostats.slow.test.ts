@@ -54,7 +54,7 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
 test("a new thermostat is off, and heats only on working days once it is on", async (context) => {
   const { desk, set, at, jumpTo } = await heatedLab(context);
   assert.equal(await at(18), "off: off");
-  await set({ mode: "heat" }, VISITOR);
+  await set({ mode: "heat" });
   assert.equal(await at(18), "on: working 21 until 01-05 18:00");
   await jumpTo("2026-01-10T10:00Z");
   assert.equal(await at(19.5), "off: eco 16 until 01-12 06:30");
@@ -94,8 +94,7 @@ test("a person's target ends at midnight, unless she makes it the comfort temper
   assert.match(await at(22), /^off: eco [^,]*$/);
   assert.deepEqual(await shown(), [21, true]);
   await target(23);
-  await assert.rejects(set({ comfort: 30 }, VISITOR), { status: 403 });
-  await set({ comfort: 23 }, VISITOR);
+  await set({ comfort: 23 });
   assert.match(await at(22), /^on: today 23 [^,]*$/, "she stays warm outside working hours");
   await jumpTo("2026-01-07T09:00Z");
   assert.equal(await at(22), "on: working 23 until 01-07 18:00");

@@ -26,14 +26,14 @@ export const commands = {
       .argument(
         "[kind]",
         "a kind of reading, such as temperature (the default) or humidity, or a thermostat " +
-          "setting: mode, preset, comfort, comfort-cooling or hours",
+          "setting: mode, preset, comfort, comfort-cooling, standby or hours",
       )
       .argument(
         "[value...]",
         "the new value, such as 21.5, 21C or 72F. For motion and contact, use yes or no. For " +
           "mode, use off, heat, cool or auto. For preset, use comfort, eco or schedule. Write " +
           "hours as mon-fri 09:00-17:00 or sat closed, or use office to follow the office's " +
-          "hours",
+          "hours. For standby, use off or a number of degrees, such as 2C or 4F",
       )
       .option("--clear", "clear the target, so that the thermostat follows its schedule again")
       .option("--create", "set the target even if the room doesn't exist yet")
@@ -142,7 +142,7 @@ export async function setTarget(
   const shown = `Set the ${kind} target for ${name} to ${amount}`;
   const roomArgument = roomKey(name) === room ? room : forShell(name);
   const comfort =
-    `To make this the comfort temperature, run: watercooler target ${roomArgument} comfort ` +
+    `To make this the comfort temperature, run: sudo watercooler target ${roomArgument} comfort ` +
     `${written}`;
   const lasts = thermostat ? ` until midnight. ${comfort}` : ".";
   // If a thermostat is off, the note says so, and gives the command that turns it on.

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
-import type { Degrees } from "#base/language/degrees";
+import { type Degrees, differenceIn, differenceToCelsius } from "#base/language/degrees";
 import { WEEKDAYS, type WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import { targetValue } from "#office/rooms/shared/target-value";
@@ -28,6 +28,7 @@ export const SETTERS: Readonly<Record<string, Setter>> = {
   mode: (text) => ({ mode: oneOf(THERMOSTAT_MODES, text) }),
   comfort: (text, degrees) => ({ comfort: degC(text, degrees) }),
   "comfort-cooling": (text, degrees) => ({ comfort_cooling: degC(text, degrees) }),
+  standby: (text, degrees) => ({ standby_offset: parseOffset(text, degrees) }),
   preset: (text) => ({ preset: oneOf([...PRESETS, "schedule"], text) }),
   hours: (text) => ({ hours: text === "office" ? null : parseDays(text) }),
 };
@@ -45,6 +46,17 @@ export function degC(text: string, degrees: Degrees): number {
   const value = targetValue("temperature", text, degrees);
   if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
   return value.value;
+}
+
+/** Converts "off" or a difference such as "4F" to °C. A plain number is in the office's unit. */
+function parseOffset(text: string, degrees: Degrees): number {
+  if (text === "off") return 0;
+
+  const [, amount, unit = degrees] = /^(\d+(?:\.\d+)?) ?°?([CF])?$/.exec(text.toUpperCase()) ?? [];
+  if (amount === undefined) {
+    throw new ExitError(EXIT.usage, "For standby, use off or a number of degrees, such as 2C.");
+  }
+  return differenceToCelsius(Number(amount), unit as Degrees);
 }
 
 /** Returns the days that a text such as "mon-fri 09:00-17:00" names. The Pi checks the hours. */
@@ -95,9 +107,11 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const shown = (value: number) => quantity(value, "degC", degrees);
   const { comfort, comfort_cooling = comfort } = one;
   const cooling = comfort_cooling === comfort ? "" : ` (${shown(comfort_cooling)} when cooling)`;
+  const offset = terminalFormats("LC_NUMERIC").number(differenceIn(one.standby_offset, degrees), 1);
+  const standby = one.standby_offset > 0 ? ` Standby offset: ${offset} °${degrees}.` : "";
   const settings =
     `Mode: ${one.mode}. Comfort temperature: ${shown(comfort)}${cooling}. Eco temperature: ` +
-    `${shown(one.eco)}.\n` +
+    `${shown(one.eco)}.${standby}\n` +
     `${one.own_hours ? "This room's" : "The office's"} hours (${one.time_zone}): ` +
     `${days.join("; ")}\n`;
   const next = nextChangeLine(one.next, degrees);
@@ -108,7 +122,8 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
 export function thermostatText(one: ThermostatDocument, degrees: Degrees, title: string): string {
   const { mode, modes, action } = one;
   const doing = one.state === "off" || one.state === "unknown" ? "" : `${action}. `;
-  const hint = `To turn it on, run: watercooler target ${forShell(title)} mode ${modes.at(-1)}\n`;
+  const command = `sudo watercooler target ${forShell(title)} mode ${modes.at(-1)}`;
+  const hint = `To turn it on, run: ${command}\n`;
   const text = `Thermostat in ${title}: ${doing}${explanation(one, degrees)}\n`;
   return mode === "off" ? text + hint : text;
 }

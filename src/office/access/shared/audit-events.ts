@@ -129,12 +129,17 @@ function target({ first, second: kind, now, old }: Told, words: Wording): string
   return words.say(kind === "temperature" ? kind : "target", figures);
 }
 
-/** `second` names what changed: a comfort temperature, the working hours or the mode. */
+/** `second` names what changed: a comfort temperature, standby, the working hours or the mode. */
 function thermostat({ first, second, deleted, value, before }: Told, words: Wording): string {
   const room = words.reader.room(first);
   if (second === "comfort" || second === "comfort_cooling") {
     const amounts = words.amounts("temperature", before, value);
     return words.say(deleted ? `${second}-reset` : second, { ...amounts, room });
+  }
+
+  if (second === "standby_offset") {
+    if (typeof value !== "number" || value === 0) return words.say("standby-off", { room });
+    return words.say("standby", { room, to: words.differences("temperature", 0, value).to });
   }
 
   if (second === "hours") {

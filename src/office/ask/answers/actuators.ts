@@ -47,8 +47,7 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
   const [one, ...others] = found;
   if (one === undefined) return [missing(phrasing, asked)];
 
-  // Visitors may set a thermostat, and it stops at the target. Only switching manually has a
-  // length.
+  // We prefer the thermostat, because it stops at the target. Only a manual override has a length.
   const [thermostat, ...more] = view.thermostats.filter(
     ({ room, actuators }) =>
       isWithin(where, room) && found.some(({ actuator }) => actuators.includes(actuator)),
@@ -85,7 +84,8 @@ function turnLines(
   const mode = modeAfter(before, job, state);
   const slots = { slug: phrasing.roomInCommand(room), mode };
   const text = phrasing.text("modeHow", slots);
-  const wouldSave = preset === "eco" || (reason === "off" && !view.comfortIn(room).applies);
+  const wouldSave =
+    preset === "eco" || reason === "standby" || (reason === "off" && !view.comfortIn(room).applies);
   if (state === "on" && wouldSave) {
     return [
       { text, thermostat: { room, mode, preset: "comfort" } },

@@ -39,7 +39,12 @@ export type Reason =
       readonly value: number;
       readonly target: number;
     }
-  | { readonly type: "valve" | "unit"; readonly kind: Kind; readonly target: number }
+  | {
+      readonly type: "valve" | "unit";
+      readonly kind: Kind;
+      readonly target: number;
+      readonly aim?: "standby";
+    }
   | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" | "left-alone" }
   | { readonly type: "needed"; readonly room: string }
   /** Heating is waiting for cooling to stop, or the other way round. */
@@ -106,8 +111,10 @@ export function explainInEnglish(
 function nameOf(reason: Reason, state: Switched): keyof Catalogues["actuator-reasons"] {
   if (reason.type === "manual") return `manual-${state}`;
   if (reason.type === "thermostat") {
-    return reason.aim === "eco" || reason.aim === "early" ? reason.aim : "target";
+    const { aim } = reason;
+    return aim === "eco" || aim === "early" || aim === "standby" ? aim : "target";
   }
+  if ("aim" in reason) return "standby-regulated";
   if (reason.type !== "beyond" && reason.type !== "within") return reason.type;
   if (reason.kind === "motion" || reason.kind === "contact") {
     return `${reason.kind}-${reason.value > 0 ? "yes" : "no"}`;

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import type { WrittenHours } from "#base/time/week";
-import { roomTemperature } from "#config/office-schema";
+import { roomTemperature, standbyOffset } from "#config/office-schema";
 import { THERMOSTAT_MODES, type ThermostatMode } from "#config/shared/thermostat-modes";
 import { writtenHours } from "#config/week-schema";
 import { keyOfParts, nameKey, wordKey } from "#mesh/tables/keys";
@@ -10,6 +10,7 @@ const SCHEMAS = {
   mode: v.picklist(THERMOSTAT_MODES, `Use one of these modes: ${THERMOSTAT_MODES.join(", ")}.`),
   comfort: roomTemperature,
   comfort_cooling: roomTemperature,
+  standby_offset: standbyOffset,
   hours: writtenHours,
 };
 type Field = keyof typeof SCHEMAS;
@@ -18,8 +19,8 @@ export type ThermostatValue = ThermostatMode | number | WrittenHours;
 type FieldKey = { readonly room: string; readonly field: Field };
 
 /**
- * The mode, the comfort temperatures in °C and the working hours of a room. People who may set its
- * target may set all but the hours. A target for today is in `targetTable`.
+ * The lasting settings of a room's thermostat: its mode, its comfort temperatures and standby
+ * offset in °C, and its working hours. A target for today is in `targetTable`.
  */
 export const thermostatTable = lwwMap<FieldKey, ThermostatValue>({
   name: "thermostat",

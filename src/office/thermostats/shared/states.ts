@@ -13,6 +13,8 @@ export const THERMOSTAT_STATES = [
   "off",
   "window",
   "today",
+  "standby",
+  "booked",
   "working",
   "occupied",
   "no-clock",

@@ -4,11 +4,12 @@
 import { readFileSync } from "node:fs";
 import type { Switched } from "#base/readings/actuator";
 import { KINDS } from "#base/readings/kind";
-import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { hoursOf, workingPeriod } from "#base/time/week";
 import { delta } from "#firmware-bridge/sensors/filters/filter-stages";
 import { type Decision, decide } from "#office/control/decide";
 import type { ActuatorPolicy } from "#office/control/inputs";
+import { pastOccupancy } from "#office/rooms/occupancy";
 import { resolve } from "#office/settings/resolve";
 import { aimOf, type ThermostatFacts } from "#office/thermostats/aim";
 import { actuatorConfig, sensorConfig } from "#test/support/devices";
@@ -23,6 +24,8 @@ const HEATER_W = 2_500;
 const PEOPLE_W = 300;
 const TARGET = 21;
 const START = 16;
+/** People count as uncomfortable below this temperature, in °C. */
+const COMFORTABLE = TARGET - 1;
 const WARM_WITHIN = 0.5;
 /** A first of January that is a Monday. */
 const MONDAY_MS = Date.UTC(2029, 0, 1);
@@ -31,7 +34,7 @@ const { settings } = resolve(new Map());
 const WEEK = { zone: "UTC", hours: hoursOf(settings.week), holidays: settings.week.holidays };
 const THERMOSTAT = { ...settings.thermostat, mode: "heat" } as const;
 const HEATER = actuatorConfig({ platform: "relay", name: "heater", kind: "heating", pin: 17 });
-const POLICY: ActuatorPolicy = { ...HEATER, kind: "heating", rules: [], thermostat: THERMOSTAT };
+const POLICY: ActuatorPolicy = { ...HEATER, kind: "heating", rules: [] };
 /** The default interval of a thermometer. */
 const SENSOR_MS = sensorConfig({ platform: "bme280", name: "air" }).updateIntervalMs;
 
@@ -41,6 +44,14 @@ export interface Case {
   readonly days: number;
   /** How often the room is measured and the heater switched. */
   readonly stepMs?: Millis;
+  /**
+   * The hours since the start in which the room is used, sorted. Such a room has a motion sensor.
+   * By default, people are there throughout the working hours.
+   */
+  readonly meetings?: readonly number[];
+  readonly hasCalendar?: boolean;
+  /** In °C. */
+  readonly standbyOffset?: number;
 }
 
 /**
@@ -51,13 +62,26 @@ export function comfortOf(one: Case): { readonly warm: number; readonly saved: n
   return { warm, saved: 1 - joules / heat(one, "constant").joules };
 }
 
-function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the week" | "constant") {
+/** Returns how long the heater ran, and how long people were in a room that was too cool. */
+export function measureHeating(one: Case) {
+  const { joules, uncomfortableMs } = heat(one, "by the week");
+  return {
+    heatingHours: Math.round(((joules / HEATER_W) * SECOND_MS) / HOUR_MS),
+    discomfortMinutes: Math.round(uncomfortableMs / MINUTE_MS),
+  };
+}
+
+function heat(one: Case, how: "by the week" | "constant") {
+  const { place, walls, days, stepMs = SENSOR_MS, meetings, hasCalendar, standbyOffset } = one;
+  const policy = { ...POLICY, thermostat: { ...THERMOSTAT, standbyOffset } };
+  const occupancyAt = pastOccupancy(settings.occupancy.halfLifeMs);
   const text = readFileSync(`test/office/thermostats/comfort/${place}.txt`, "utf8");
   const outside = text.replace(/^#.*/gm, "").trim().split(/\s+/).map(Number);
   const seconds = stepMs / SECOND_MS;
   let airC = START;
   let wallsC = START;
   let joules = 0;
+  let uncomfortableMs = 0;
   let mornings = 0;
   let warmMornings = 0;
   let state: Switched = "off";
@@ -68,7 +92,13 @@ function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the wee
   const filter = delta(KINDS.temperature.deadband);
   for (let nowMs = 0; nowMs < days * DAY_MS; nowMs += stepMs) {
     const hour = (nowMs % DAY_MS) / HOUR_MS;
-    const arePeopleIn = Math.floor(nowMs / DAY_MS) % 7 < 5 && hour >= 8 && hour < 18;
+    const isOpen = Math.floor(nowMs / DAY_MS) % 7 < 5 && hour >= 8 && hour < 18;
+    const meeting = meetings?.find((start) => (start + 1) * HOUR_MS > nowMs) ?? Infinity;
+    const meetingInMs = Math.max(0, meeting * HOUR_MS - nowMs);
+    const bookingInMs = hasCalendar ? meetingInMs : Infinity;
+    const arePeopleIn = meetings ? meetingInMs === 0 : isOpen;
+    const occupancy = meetings && occupancyAt(nowMs, Number(arePeopleIn));
+    if (arePeopleIn && airC < COMFORTABLE) uncomfortableMs += stepMs;
     if (arePeopleIn && hour === 8) {
       mornings += 1;
       if (Math.abs(airC - TARGET) <= WARM_WITHIN) warmMornings += 1;
@@ -81,13 +111,14 @@ function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the wee
     const thermostat: ThermostatFacts = {
       workInMs,
       isEarly,
-      isOccupied: false,
+      isOccupied: occupancy === "taken",
+      unusedForMs: occupancy === "empty" ? bookingInMs : undefined,
       isWindowOpen: false,
     };
     // A Pi notes the early start in the same way. `early-start.slow.test.ts` checks that it lasts.
     const aim = aimOf(THERMOSTAT, thermostat, { temperature: value, isHeating: false });
     isEarly = aim.state === "early";
-    const decision: Decision = decide(POLICY, {
+    const decision: Decision = decide(policy, {
       readings: [{ kind: "temperature", value, sensor: "air", ageMs: 0, stale: false }],
       targets: [],
       standings: [],
@@ -108,5 +139,5 @@ function heat({ place, walls, days, stepMs = SENSOR_MS }: Case, how: "by the wee
     wallsC += (seconds * (toWallsW - FLOW.wallsToOutside * (wallsC - outsideC))) / walls;
     joules += heaterW * seconds;
   }
-  return { warm: warmMornings / mornings, joules };
+  return { warm: warmMornings / mornings, joules, uncomfortableMs };
 }

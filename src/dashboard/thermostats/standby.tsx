@@ -1,0 +1,63 @@
+import { useState } from "preact/hooks";
+import { differenceIn, differenceToCelsius } from "#base/language/degrees";
+import type { RoomDocument } from "#office/rooms/schemas";
+import type { ThermostatDocument } from "#office/thermostats/schemas";
+import { send } from "../connection/requests.ts";
+import { may, useUser } from "../connection/user.ts";
+import { Form } from "../forms/forms.tsx";
+import { Folded, Select } from "../parts/controls.tsx";
+import { useLocale, useTexts } from "../texts/locale.ts";
+
+/** The offsets that the form offers, in each unit. */
+const OFFSETS = { C: [0, 0.5, 1, 1.5, 2, 3, 4], F: [0, 1, 2, 3, 4, 6, 8] };
+
+interface Props {
+  readonly room: RoomDocument;
+  readonly thermostat: ThermostatDocument;
+}
+
+/** Explains a room's standby setting, and lets administrators change it. */
+export function Standby({ room, thermostat: { standby_offset: saved } }: Props) {
+  const { t: tCommon, format, settings } = useLocale();
+  const t = useTexts("week");
+  const isAdministrator = may(useUser(), "administer");
+  // A draft is dropped when the saved value changes, so that the form follows later changes.
+  const [draft, setDraft] = useState<{ base: number; degC: number }>();
+  const chosen = draft?.base === saved ? draft.degC : saved;
+
+  const { degrees } = settings;
+  const describe = (degC: number) => {
+    if (degC === 0) return t("modes.off");
+    return `${format.formats.number(differenceIn(degC, degrees), 1)}\u00a0°${degrees}`;
+  };
+  const offered = OFFSETS[degrees].map((offset) => differenceToCelsius(offset, degrees));
+  const offsets = [...new Set([...offered, saved])].sort((one, other) => one - other);
+  const save = () => send("PATCH", `/v1/thermostats/${room.room}`, { standby_offset: chosen });
+
+  return (
+    <>
+      {isAdministrator && (
+        <Folded title={t("standby.change")}>
+          <Form button={tCommon("save")} success={t("saved")} submit={save}>
+            <p class="note">{t("standby.help")}</p>
+            <label>
+              {t("standby.offset")}
+              <Select
+                options={offsets.map((degC) => [degC, describe(degC)] as const)}
+                value={chosen}
+                choose={(degC) => setDraft({ base: saved, degC })}
+              />
+            </label>
+          </Form>
+        </Folded>
+      )}
+      {saved > 0 && (
+        <p class="note">
+          {room.occupancy.occupied === null
+            ? t("standby.noSensor")
+            : t("standby.summary", { offset: describe(saved) })}
+        </p>
+      )}
+    </>
+  );
+}
