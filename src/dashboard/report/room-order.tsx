@@ -35,6 +35,8 @@ export const FINDING_ORDERS: Readonly<Record<FindingType, ReportOrder>> = {
   "too-cold": "-too_cold_h",
   "heated-empty": "-heating_empty_h",
   "cooled-empty": "-cooling_empty_h",
+  "heated-unused": "-heating_empty_h",
+  "cooled-unused": "-cooling_empty_h",
   "booked-empty": "-booked_empty_h",
   "little-use": "use",
   "most-use": "-use",

@@ -1,14 +1,17 @@
+import { WAS } from "./room-day.ts";
 import type { ReportDocument, ReportFinding } from "./schemas.ts";
 import type { FindingType } from "./shared/findings.ts";
+import { EMPTY, type Tally } from "./tally.ts";
 
-type Row = ReportDocument["rooms"][number];
+/** A room's figures, with the minutes from which they were computed. */
+export type TalliedRow = ReportDocument["rooms"][number] & { readonly tally: Tally };
 
 interface FindingRule {
   readonly unit: ReportFinding["unit"];
   /** The room's figure in the sentence. Null: it is not worth a mention. */
-  value(row: Row): number | null;
+  value(row: TalliedRow): number | null;
   /** How much it matters, in hours of discomfort. The weights are guesses. */
-  weight(row: Row, value: number): number;
+  weight(row: TalliedRow, value: number): number;
 }
 
 const FINDINGS_MAX = 3;
@@ -16,11 +19,21 @@ const ROOMS_MAX = 3;
 /** With less data, a room has gaps, and is not called little used. */
 const DATA_MIN = 0.8;
 const LITTLE_USE = 0.1;
+/** Standby isn't suggested for busier rooms, which would hardly cool down between two uses. */
+const STANDBY_USE_MAX = 0.5;
 
 /** An hour or more of one figure. */
-const hoursOf = (field: keyof Row & `${string}_h`, weight: number): FindingRule => ({
+const hoursOf = (field: keyof TalliedRow & `${string}_h`, weight: number): FindingRule => ({
   unit: "h",
   value: (row) => ((row[field] ?? 0) >= 1 ? row[field] : null),
+  weight: (_, hours) => weight * hours,
+});
+
+/** An hour or more with these flags, in a room whose share of use is at most `useMax`. */
+const wasteOf = (flags: number, weight: number, useMax = 1): FindingRule => ({
+  unit: "h",
+  value: ({ tally, use }) =>
+    tally.hours(flags) >= 1 && (use ?? 0) <= useMax ? tally.hours(flags) : null,
   weight: (_, hours) => weight * hours,
 });
 
@@ -33,8 +46,10 @@ const RULES: Readonly<Record<FindingType, FindingRule>> = {
   "bad-air": hoursOf("bad_air_h", 2),
   "too-warm": hoursOf("too_warm_h", 1),
   "too-cold": hoursOf("too_cold_h", 1),
-  "heated-empty": hoursOf("heating_empty_h", 0.5),
-  "cooled-empty": hoursOf("cooling_empty_h", 0.5),
+  "heated-empty": wasteOf(WAS.heating | EMPTY.closed, 0.5),
+  "cooled-empty": wasteOf(WAS.cooling | EMPTY.closed, 0.5),
+  "heated-unused": wasteOf(WAS.heating | EMPTY.unused, 0.25, STANDBY_USE_MAX),
+  "cooled-unused": wasteOf(WAS.cooling | EMPTY.unused, 0.25, STANDBY_USE_MAX),
   "booked-empty": hoursOf("booked_empty_h", 1),
   "little-use": {
     unit: "share",
@@ -51,7 +66,7 @@ const RULES: Readonly<Record<FindingType, FindingRule>> = {
 };
 
 /** The findings that matter most, each with the rooms in which it does. */
-export function findingsOf(rows: readonly Row[]): readonly ReportFinding[] {
+export function findingsOf(rows: readonly TalliedRow[]): readonly ReportFinding[] {
   const heaviestFirst = (one: { weight: number }, other: typeof one) => other.weight - one.weight;
   return (Object.entries(RULES) as [FindingType, FindingRule][])
     .flatMap(([type, rule]) => {

@@ -16,7 +16,7 @@ import { roomTable } from "../rooms/tables.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { DayCache } from "./day-cache.ts";
-import { findingsOf } from "./findings.ts";
+import { findingsOf, type TalliedRow } from "./findings.ts";
 import { KNOWN, type RoomDay } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
 import { periodOf } from "./shared/period.ts";
@@ -173,9 +173,13 @@ export class ReportJob {
           const week = this.weekOf(room, part.endMs);
           const key = JSON.stringify([part.endMs, week.hours]);
           if (!slices.has(key)) slices.set(key, slicesOf(week, dayMs, part.span));
+          const thermostat = {
+            earlyMinutes: this.terms.before("early-start", OFFICE, part.endMs) / MINUTE_MS,
+            usesStandby: this.terms.before("standby", room, part.endMs),
+          };
           for (const slice of slices.get(key) ?? []) {
-            if (isThere) tallyIn(dates, slice.date).add(found, slice);
-            tallyIn(rooms, view).add(found, slice);
+            if (isThere) tallyIn(dates, slice.date).add(found, slice, thermostat);
+            tallyIn(rooms, view).add(found, slice, thermostat);
           }
         }
       }
@@ -211,13 +215,13 @@ export class ReportJob {
   }
 
   private async finish(rooms: ReadonlyMap<Room, Tally>, dates: ReadonlyMap<string, Tally>) {
-    const rows: ReportDocument["rooms"][number][] = [];
+    const rows: TalliedRow[] = [];
     const endMs = Date.parse(this.document.to);
     let expected = 0;
     let minutes = 0;
     for (const [view, tally] of [...rooms].sort(([a], [b]) => compareTexts(a.room, b.room))) {
       if (rows.length % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
-      rows.push(rowOf(view, tally, this.terms.before("limits", view.room, endMs)));
+      rows.push({ ...rowOf(view, tally, this.terms.before("limits", view.room, endMs)), tally });
       expected += tally.sensors * tally.minutes();
       minutes += tally.minutes();
     }
@@ -241,7 +245,7 @@ export class ReportJob {
           const { floor = null, building = null } = some[0]?.[0] ?? {};
           return { floor, building, ...Tally.figures(some.map(([, tally]) => tally)) };
         }),
-      rooms: rows,
+      rooms: rows.map(({ tally: _, ...row }) => row),
     };
   }
 }

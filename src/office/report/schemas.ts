@@ -27,9 +27,13 @@ const figures = {
       "in use.",
   ),
   heating_h: figure("The number of hours of heating, at any time of day."),
-  heating_empty_h: figure("The number of hours of heating while the room was known to be empty."),
+  heating_empty_h: figure(
+    "The number of hours of heating while the room was known to be empty, except for early starts.",
+  ),
   cooling_h: figure("The number of hours of cooling, at any time of day."),
-  cooling_empty_h: figure("The number of hours of cooling while the room was known to be empty."),
+  cooling_empty_h: figure(
+    "The number of hours of cooling while the room was known to be empty, except for early starts.",
+  ),
   energy_kwh: figure("The total energy measured by plugs and meters."),
   booked_h: figure("The number of booked hours, at any time of day."),
   booked_empty_h: figure("The number of booked hours in which the room was known to be empty."),

@@ -20,7 +20,23 @@ export interface DaySlice {
   readonly hour: number;
   /** `WAS.working` or 0. */
   readonly working: number;
+  /** The minute at which working hours begin or end next. It can lie beyond the day. */
+  readonly turn: number;
 }
+
+/** The settings of a room's thermostat on one day. */
+export interface ThermostatTerms {
+  /** The maximum early start. */
+  readonly earlyMinutes: number;
+  readonly usesStandby: boolean;
+}
+
+/**
+ * Flags that follow from `ThermostatTerms`, and that are not stored. Outside working hours, an
+ * empty room is "early" while it may be prepared for work or for a booking, and "closed" otherwise.
+ * During working hours, it is "standby" if it has that setting, or else "unused" unless booked.
+ */
+export const EMPTY = { early: 1 << 16, closed: 1 << 17, standby: 1 << 18, unused: 1 << 19 };
 
 /** Cuts a part of the UTC day that begins at `dayMs`. */
 export function slicesOf(week: Week, dayMs: Millis, [fromMs, toMs]: Span): readonly DaySlice[] {
@@ -37,6 +53,7 @@ export function slicesOf(week: Week, dayMs: Millis, [fromMs, toMs]: Span): reado
       date,
       hour: weekday * DAY_HOURS + Math.floor(minute / HOUR_MINUTES),
       working: period.isWorking ? WAS.working : 0,
+      turn: ((period.untilMs ?? Infinity) - dayMs) / MINUTE_MS,
     });
   }
   return slices;
@@ -53,12 +70,25 @@ export class Tally {
   private wh = 0;
   private readonly temperatures: TemperaturePart[] = [];
 
-  add({ runs, wh, temperatures }: RoomDay, { from, to, hour, working }: DaySlice): void {
+  add({ runs, wh, temperatures }: RoomDay, slice: DaySlice, terms: ThermostatTerms): void {
+    const { from, to, hour, working } = slice;
     let run = runs.findIndex(([end]) => end > from);
     for (let minute = from; minute < to; run++) {
       const [end, flags] = runs[run] ?? [to, 0];
       const minutes = Math.min(end, to) - minute;
-      this.byFlags.set(flags | working, (this.byFlags.get(flags | working) ?? 0) + minutes);
+      if (flags & WAS.empty && !working) {
+        const earlyFrom = Math.min(slice.turn, findBooking(runs, run)) - terms.earlyMinutes;
+        const closed = Math.max(0, Math.min(minutes, earlyFrom - minute));
+        this.count(flags | EMPTY.closed, closed);
+        this.count(flags | EMPTY.early, minutes - closed);
+      } else if (flags & WAS.empty && terms.usesStandby) {
+        this.count(flags | working | EMPTY.standby, minutes);
+      } else if (flags & WAS.empty && !(flags & WAS.booked)) {
+        this.count(flags | working | EMPTY.unused, minutes);
+      } else {
+        this.count(flags | working, minutes);
+      }
+
       if (flags & WAS.used) this.used[hour] = (this.used[hour] ?? 0) + minutes;
       if (flags & KNOWN.use) this.known[hour] = (this.known[hour] ?? 0) + minutes;
       minute += minutes;
@@ -68,6 +98,15 @@ export class Tally {
       this.wh += wh[at] ?? 0;
     for (const part of temperatures)
       if (part.from >= from && part.from < to) this.temperatures.push(part);
+  }
+
+  private count(flags: number, minutes: number): void {
+    this.byFlags.set(flags, (this.byFlags.get(flags) ?? 0) + minutes);
+  }
+
+  /** The hours that have all these flags, with two decimals. */
+  hours(wanted: number): number {
+    return +(this.minutes(wanted) / HOUR_MINUTES).toFixed(2);
   }
 
   /** The minutes that have all these flags. */
@@ -88,13 +127,21 @@ export class Tally {
       sum((one) => one.minutes(flag | WAS.working) / (one.minutes(WAS.working) || 1));
     const working = (flags: number, known: number) =>
       hours(flags | WAS.working, known | WAS.working);
-    // The range of comfort applies in working hours, and while a room is in use.
+    // The range of comfort applies in working hours except on standby, and while a room is in use.
     const feltMinutes = (flag: number) =>
       minutes(flag | WAS.working) +
       minutes(flag | WAS.used) -
-      minutes(flag | WAS.working | WAS.used);
+      minutes(flag | WAS.working | WAS.used) -
+      minutes(flag | EMPTY.standby);
     const felt = (flag: number, known: number) =>
-      feltMinutes(known) > 0 ? +(feltMinutes(flag) / HOUR_MINUTES).toFixed(2) : null;
+      feltMinutes(known) + minutes(known | EMPTY.standby) > 0
+        ? +(feltMinutes(flag) / HOUR_MINUTES).toFixed(2)
+        : null;
+    const whileEmpty = (job: "heating" | "cooling") => {
+      if (minutes(KNOWN[job] | KNOWN.use) === 0) return null;
+      const empty = minutes(WAS[job] | WAS.empty) - minutes(WAS[job] | EMPTY.early);
+      return +(empty / HOUR_MINUTES).toFixed(2);
+    };
     const inHour = (of: "used" | "known", hour: number) => sum((one) => one[of][hour] ?? 0);
     const inUse = (hour: number) => shareOf(inHour("used", hour), inHour("known", hour));
     const measured = Object.values(KNOWN).reduce((total, flag) => total + minutes(flag), 0);
@@ -108,9 +155,9 @@ export class Tally {
       too_warm_h: felt(WAS.warm, KNOWN.temperature),
       too_cold_h: felt(WAS.cold, KNOWN.temperature),
       heating_h: hours(WAS.heating, KNOWN.heating),
-      heating_empty_h: hours(WAS.heating | WAS.empty, KNOWN.heating | KNOWN.use),
+      heating_empty_h: whileEmpty("heating"),
       cooling_h: hours(WAS.cooling, KNOWN.cooling),
-      cooling_empty_h: hours(WAS.cooling | WAS.empty, KNOWN.cooling | KNOWN.use),
+      cooling_empty_h: whileEmpty("cooling"),
       energy_kwh: minutes(KNOWN.energy) > 0 ? +(sum(({ wh }) => wh) / 1_000).toFixed(2) : null,
       booked_h: hours(WAS.booked, KNOWN.booked),
       booked_empty_h: hours(WAS.booked | WAS.empty, KNOWN.booked | KNOWN.use),
@@ -120,6 +167,12 @@ export class Tally {
       ),
     };
   }
+}
+
+/** Returns the first booked minute in the runs from `first` on, or Infinity if there is none. */
+function findBooking(runs: RoomDay["runs"], first: number): number {
+  const booked = runs.findIndex(([, flags], at) => at >= first && flags & WAS.booked);
+  return booked < 0 ? Infinity : (runs[booked - 1]?.[0] ?? 0);
 }
 
 export function shareOf(part: number, whole: number): number | null {

@@ -18,6 +18,7 @@ import { silentNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
+import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 import { limitsIn } from "../thermostats/comfort.ts";
@@ -37,10 +38,14 @@ const SENSED = ["motion", "count", "co2", "temperature"] as const satisfies read
 const SCHEMAS = {
   week: v.object({ zone: v.pipe(v.string(), v.regex(/^[\w+/-]+$/)), hours, holidays: texts }),
   "half-life": v.pipe(v.number(), v.minValue(1)),
+  /** The maximum early start, in milliseconds. */
+  "early-start": v.pipe(v.number(), v.minValue(0)),
   /** Also of each room. */
   limits: reportLimitsSchema,
   /** The others are only of rooms. Null: it has the office's hours. */
   hours: v.nullable(hours),
+  /** Whether the room's thermostat uses standby. */
+  standby: v.boolean(),
   /** The kinds that it measures. Null: there is no such room. */
   kinds: v.nullable(v.array(v.picklist(SENSED))),
   /** The parts of a `RoomRule`. */
@@ -93,7 +98,8 @@ export class Terms {
     const known = this.knownRooms();
     this.nextMs = clock.monotonicMs() + Math.min(MINUTE_MS, known.size * PAUSE_MS_PER_ROOM);
     const wanted: (readonly [Term, string])[] = [];
-    for (const term of ["week", "half-life", "limits"] as const) wanted.push([term, OFFICE]);
+    for (const term of ["week", "half-life", "early-start", "limits"] as const)
+      wanted.push([term, OFFICE]);
     // A room without any history has nothing to report, and anybody can make up such rooms.
     const recorded = use(historyFeature)
       .days.series()
@@ -101,6 +107,9 @@ export class Terms {
     for (const room of new Set([...this.rooms(), ...recorded])) {
       wanted.push(["kinds", room]);
       if (known.has(room)) wanted.push(["limits", room], ["hours", room], ["sensors", room]);
+      if (equipmentByRoom(replica).has(room) || termChanges(replica).has(keyOf("standby", room))) {
+        wanted.push(["standby", room]);
+      }
     }
 
     const present = wanted.map(([term, room]) => {
@@ -167,6 +176,10 @@ export class Terms {
         const week = use(thermostatsFeature).weekOf(room);
         return week === officeWeek(replica) ? null : week.hours;
       }
+      case "early-start":
+        return use(settingsFeature).now.thermostat.earlyStartMsMax;
+      case "standby":
+        return use(thermostatsFeature).usesStandby(room);
       case "kinds": {
         const measured = use(roomsFeature).kindsIn(room);
         return known.has(room) ? SENSED.filter((kind) => measured.has(kind)) : null;

@@ -12,6 +12,8 @@ export const FINDING_TYPES = [
   "too-cold",
   "heated-empty",
   "cooled-empty",
+  "heated-unused",
+  "cooled-unused",
   "booked-empty",
   "little-use",
   "most-use",
