@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { diagnose, kindName } from "#base/problems/diagnoses";
 import { type Fault, fault } from "#base/problems/fault";
-import { isPlausible, KINDS, type Kind, UNITS } from "#base/readings/kind";
+import { isPlausible, KINDS, type Kind, targetRange, UNITS } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading, Sending } from "#base/readings/reading";
 import type { Rhythm } from "#base/readings/rhythm";
@@ -48,6 +48,11 @@ const REFUSALS_UNTIL_FAULT = 2;
 const JITTER_MS = 10 * SECOND_MS;
 /** A reading without a time is dated on arrival, so the next one can seem this much older. */
 const TRANSIT_MS_MAX = 30 * SECOND_MS;
+/**
+ * A sudden rise in temperature is believed if the sensor doesn't take it back within this time. Its
+ * next reading may be an hour away. An overheating alert takes 2 minutes more, and is due within 3.
+ */
+const RISE_WAIT_MS = 30 * SECOND_MS;
 /** Further digits are rounding errors of a sum. */
 const DECIMALS = 9;
 /** For one device, because each needs memory on all Pis. */
@@ -86,6 +91,8 @@ interface Channel {
   /** Whether the office was told that the last good value is stale. */
   isStale: boolean;
   cancelExpiry?: () => void;
+  /** Discards the sudden rise that is waiting to be believed. */
+  cancelRise?: () => void;
   /** Refused values in a row. */
   refusals: number;
   fault?: Fault | undefined;
@@ -172,6 +179,7 @@ export class FilteredSensor implements Sensor {
     const channel = this.channels.get(keyOf(name));
     channel?.cancelTimer?.();
     channel?.cancelExpiry?.();
+    channel?.cancelRise?.();
     this.channels.delete(keyOf(name));
     this.awaited.delete(keyOf(name));
   }
@@ -185,6 +193,7 @@ export class FilteredSensor implements Sensor {
     for (const channel of this.channels.values()) {
       channel.cancelTimer?.();
       channel.cancelExpiry?.();
+      channel.cancelRise?.();
     }
     this.channels.clear();
     await this.driver.stop();
@@ -207,7 +216,7 @@ export class FilteredSensor implements Sensor {
   }
 
   protected handle(reading: Reading): void {
-    const { sensor, kind, value, ageMs = 0 } = reading;
+    const { kind, value, ageMs = 0 } = reading;
     if (this.emit === undefined || this.deps.leftOut?.includes(kind)) return;
     const known = this.channels.get(keyOf(reading));
     if (known === undefined && !this.admit([reading])) return;
@@ -223,14 +232,33 @@ export class FilteredSensor implements Sensor {
       return this.refuse(channel, `implausible ${kind}`, impossibleDiagnosis(kind, corrected));
     }
     const verdict = this.checkSpike(channel, nowMs);
-    if (verdict === "spike") {
-      this.refuse(
-        channel,
-        `${kind} spike`,
-        diagnose("value-jumps", { kind: kindName(kind, "en") }),
-      );
-    }
-    if (verdict !== "believed") return;
+    if (verdict === "echo") return;
+
+    channel.cancelRise?.();
+    if (verdict === "believed") return this.accept(channel, reading, nowMs);
+
+    this.refuse(channel, `${kind} spike`, diagnose("value-jumps", { kind: kindName(kind, "en") }));
+    if (this.mayBeOverheating(channel, corrected)) this.acceptLater(channel, reading);
+  }
+
+  /** A rise that could start a cooler needs a second reading, unless it is above every target. */
+  private mayBeOverheating({ last, raw = last.value }: Channel, degC: number): boolean {
+    if (last.kind !== "temperature" || last.value <= raw) return false;
+    return degC > targetRange("temperature").max || !this.deps.hasDevice?.("cooling", last.room);
+  }
+
+  /** The spike gate isn't told, so it believes a return to the earlier temperature at once. */
+  private acceptLater(channel: Channel, reading: Reading): void {
+    const { clock, timers } = this.deps;
+    const aged = { ...reading, ageMs: (reading.ageMs ?? 0) + RISE_WAIT_MS };
+    channel.cancelRise = timers.set(RISE_WAIT_MS, () => {
+      this.accept(channel, aged, clock.monotonicMs());
+    });
+  }
+
+  /** Passes a believable reading to the filters, unless its sensor is stuck. */
+  private accept(channel: Channel, reading: Reading, nowMs: Millis): void {
+    const { sensor, kind, value, ageMs = 0 } = reading;
     const isChip = this.deps.guard === "chip";
     channel.refusals = 0;
     const isFirst = channel.raw === undefined;

@@ -129,3 +129,17 @@ test("one wild temperature is ignored although four advertisements carry it", ()
     [22.4, 22.3],
   );
 });
+
+test("a temperature that climbs by more than 5 °C per reading is followed", () => {
+  for (const guard of ["chip", "wireless"] as const) {
+    const { sensor, readings, measure } = chip({}, undefined, guard);
+    for (const value of [22, 28, 34, 40, 46, 52, 58]) {
+      measure("temperature", value);
+      assert.equal(sensor.health().state, "ok");
+    }
+    assert.deepEqual(
+      readings.map(({ value }) => value),
+      [22, 34, 46, 58],
+    );
+  }
+});

@@ -25,9 +25,9 @@ const SPIKE_TIMES = {
 type SpikeVerdict = "believed" | "spike" | "echo";
 
 /**
- * Refuses a single value that jumps. Two similar values in a row are believed. Except for a chip,
- * it checks only the temperature, because other values do jump between rare messages. `ageMs` is
- * the age of a value that comes from a cache.
+ * Refuses a single value that jumps. Two similar values in a row are believed, and so is a
+ * temperature that keeps climbing. Except for a chip, it checks only the temperature, because other
+ * values do jump between rare messages. `ageMs` is the age of a value that comes from a cache.
  */
 export function createSpikeGate(
   kind: Kind,
@@ -47,7 +47,9 @@ export function createSpikeGate(
     if (value === suspect?.value && Math.max(0, measuredMs - suspect.atMs) < echoMs) return "echo";
 
     const isNear = (other: typeof last) => other && Math.abs(value - other.value) <= jumpMax;
-    if (isFresh && !isNear(last) && !isNear(suspect)) {
+    const hasRisenTwice = last && suspect && last.value < suspect.value && suspect.value < value;
+    const isClimbing = kind === "temperature" && hasRisenTwice;
+    if (isFresh && !isNear(last) && !isNear(suspect) && !isClimbing) {
       suspect = { value, atMs: nowMs };
       return "spike";
     }
