@@ -45,6 +45,8 @@ def from_update(update):
         device_class = update.binary_entity_descriptions[key].device_class
         if device_class in ("motion", "occupancy", "presence"):
             found.setdefault("motion", []).append(int(sensor.native_value))
+        if device_class == "moisture":
+            found.setdefault("leak", []).append(int(sensor.native_value))
         if device_class in ("door", "window", "opening"):
             found.setdefault("contact", []).append(int(not sensor.native_value))
         if device_class in ("door", "window"):

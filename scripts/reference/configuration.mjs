@@ -24,7 +24,7 @@ const MORE_IN = {
 /** What each platform is for. */
 const PLATFORMS = {
   bme280: "A BME280 temperature, humidity and air pressure sensor.",
-  gpio: "A motion sensor, or a door or window contact, that is wired to a GPIO pin.",
+  gpio: "A motion sensor, a door or window contact, or a leak sensor that is wired to a GPIO pin.",
   door_counter: "Two light barriers that count the people who pass through a door.",
   ads1115: "An analogue sensor that is connected through an ADS1115 converter.",
   scd4x: "An SCD40 or SCD41 CO₂ sensor.",

@@ -52,6 +52,16 @@ export function localSeconds(at: Date): string {
   return time.replace(/^\d\b/, " $&");
 }
 
+/** Formats a reading like `quantity`, except that a leak sensor is "wet" or "dry". */
+export function formatReading(
+  kind: string,
+  { value, unit }: { readonly value: number | boolean; readonly unit: string },
+  degrees?: Degrees,
+): string {
+  if (kind === "leak") return value ? "wet" : "dry";
+  return quantity(value, unit, degrees);
+}
+
 /** A value with the symbol of its unit. A newer node can send a unit that is unknown here. */
 export function quantity(value: number | boolean, unit: string, degrees: Degrees = "C"): string {
   if (typeof value === "boolean") return value ? "yes" : "no";

@@ -70,6 +70,7 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   "Serial board": ["Your own board", "Serial board"],
   Relay: ["Plug or relay", "Relay on a Pi"],
   "Door contact": ["Window or door sensor", "Wired door contact"],
+  "Leak sensor": ["Leak sensor", "Wired leak sensor"],
   "Door counter": ["Motion sensor", "Door counter"],
   "I2C chip": ["Thermometer", "I2C chip"],
   Infrared: ["Air conditioner", "Infrared"],
@@ -263,4 +264,17 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     { platform: "door_counter", pull: "up", pin_outside: 22, pin_inside: 23 },
     { platform: "ads1115", channel: 2, gain: 2.048 },
   ]);
+});
+
+test("a wired leak sensor is wet while its pin is low", { skip }, async () => {
+  await beginToAdd("Leak sensor", "Under the boiler");
+  await field("Room").fill("Cellar");
+  await pin(40).check();
+  await press("Save");
+  await isOnPageOf("Under the boiler");
+  await waitForText(values(), /Wet/);
+
+  await tab.show("#/");
+  await waitForText(page.locator(".room", { hasText: "Cellar" }), /Leak sensor\s+Wet/);
+  await screenshot(page, "leak-card");
 });

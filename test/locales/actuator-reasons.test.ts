@@ -41,6 +41,8 @@ const REASONS: Readonly<Record<SentenceName, Reason>> = {
   "motion-no": { type: "within", kind: "motion", value: 0, limit: 0.5 },
   "contact-yes": { type: "within", kind: "contact", value: 1, limit: 0.5 },
   "contact-no": { type: "beyond", kind: "contact", value: 0, limit: 0.5 },
+  "leak-yes": { type: "beyond", kind: "leak", value: 1, limit: 0.5 },
+  "leak-no": { type: "within", kind: "leak", value: 0, limit: 0.5 },
   "no-target": { type: "no-target", kind },
   "no-reading": { type: "no-reading", kind },
   stale: { type: "stale", kind },

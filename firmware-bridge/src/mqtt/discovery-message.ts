@@ -143,8 +143,10 @@ class Entity {
 }
 
 function unknown(sample: string): Channel {
+  // People read this text, and a message that isn't valid JSON can have a template anywhere.
+  const [plain = ""] = sample.slice(0, SAMPLE_LENGTH_MAX).split(/\{[{%]/);
   // A slice alone would keep the whole message in memory.
-  return { role: "unknown", entity: [...sample.slice(0, SAMPLE_LENGTH_MAX)].join("") };
+  return { role: "unknown", entity: [...plain].join("") };
 }
 
 function channelsOf(one: Entity): readonly Channel[] {
@@ -171,8 +173,7 @@ function channelsOf(one: Entity): readonly Channel[] {
   if (place && isRelay && !one.field("command_template", "cmd_tpl")) {
     return [{ ...place, role: "relay", entity, states, command, commands: [off, on] }];
   }
-  const template = one.text("value_template", "val_tpl");
-  const sample = [component, deviceClass ?? entity, unit, template].filter(Boolean).join(" ");
+  const sample = [component, deviceClass ?? entity, unit].filter(Boolean).join(" ");
   if (component === "climate") {
     const missed = { what: "climate", entity } as const;
     const mode = modeOf(one, entity);

@@ -2,6 +2,7 @@ import { fault } from "#base/problems/fault";
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { SILENCE_MS } from "#base/readings/validity";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { ChannelChoice, ChosenChannels } from "../wireless/channels.ts";
 import type { Reception, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import type { DiscoveryDeps } from "./discovery.ts";
@@ -62,17 +63,22 @@ export class MqttSensor implements WirelessDriver {
     const { sensors } = this;
     const isMeasuring = measures(sensors);
     this.times.note(device, channels);
-    // A contact reports each change, so even an old report holds while the device is online.
-    const counts = (channel: Channel) =>
-      (channels.includes(channel) && device.reports.get(channel)?.isOld === false) ||
-      (channel.role === "contact" &&
-        !isMeasuring &&
-        device.isOnline &&
-        device.reports.has(channel));
-    const values = sensors.filter(counts).flatMap((channel) => {
+    const isLive = (channel: Channel) =>
+      channels.includes(channel) && device.reports.get(channel)?.isOld === false;
+    const counts = (channel: Channel) => {
+      if (isLive(channel)) return true;
+      if (!device.reports.has(channel)) return false;
+
+      // These sensors report each change, so even an old report holds while the device is online.
+      const holds = !isMeasuring && device.isOnline;
+      if (channel.role === "leak") return holds || channels.includes(channel);
+      return channel.role === "contact" && holds;
+    };
+    const values = sensors.filter(counts).flatMap((channel): Measurement | [] => {
       const { role: kind } = channel;
       if (!isKind(kind)) return [];
       const value = device.valueOf(channel) ?? Number.NaN;
+      if (kind === "leak" && !isLive(channel)) return { kind, value, isCached: true };
       if (!isSlowKind(kind)) return { kind, value };
       const atMs = this.times.of(channel);
       return atMs === undefined ? [] : { kind, value, ageMs: this.deps.clock.monotonicMs() - atMs };
@@ -112,5 +118,7 @@ export class MqttSensor implements WirelessDriver {
 
 /** Whether a device has values that it reports regularly, and not only changes. */
 function measures(sensors: readonly Channel[]): boolean {
+  // Many leak sensors also have a thermometer, but still sleep for most of the day.
+  if (sensors.some(({ role }) => role === "leak")) return false;
   return sensors.some(({ role }) => isKind(role) && isSlowKind(role));
 }

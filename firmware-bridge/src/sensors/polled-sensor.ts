@@ -22,6 +22,8 @@ export interface Measurement {
   readonly part?: string | undefined;
   /** For a wireless device that passes on an earlier measurement: the time since then. */
   readonly ageMs?: Millis;
+  /** A leak state of unknown age, such as one from a retained MQTT message. */
+  readonly isCached?: true;
 }
 
 export interface MissingKind {

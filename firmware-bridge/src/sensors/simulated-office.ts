@@ -12,6 +12,7 @@ export const SIMULATED_KINDS = [
   "sound",
   "light",
   "motion",
+  "leak",
 ] as const;
 export type SimulatedKind = (typeof SIMULATED_KINDS)[number];
 export const SIMULATED_KINDS_DEFAULT: readonly SimulatedKind[] = [
@@ -110,6 +111,8 @@ export class SimulatedRoom {
       case "motion":
         // People don't move all the time.
         return busy && this.random.next() < 1 - 0.4 ** this.people ? 1 : 0;
+      case "leak":
+        return 0;
     }
   }
 

@@ -129,7 +129,7 @@ function messageFrom(
   };
 }
 
-/** Reports motion and contacts at once, and the other values at the interval. */
+/** Reports motion, contacts and leaks at once, and the other values at the interval. */
 export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
   let link: ReturnType<typeof SharedBoard.open>;
   // A board keeps the last state of a sensor that has died, and tells it to each new connection.

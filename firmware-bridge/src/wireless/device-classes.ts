@@ -46,6 +46,8 @@ const SENSOR_CLASSES: Readonly<Record<Kind, readonly string[]>> = {
 const MOTION = ["motion", "occupancy", "presence"];
 /** These are on when open, and our contact is 1 when closed. */
 const OPENINGS = ["door", "garage_door", "opening", "window"];
+/** Rain sensors share the class "moisture" with leak sensors, but are meant to get wet. */
+const RAIN = /(?<![a-z])rain/i;
 
 /** Undefined if we have no such kind, or can't convert the unit. */
 export function meaningOf(entity: DescribedEntity): EntityMeaning | undefined {
@@ -53,6 +55,7 @@ export function meaningOf(entity: DescribedEntity): EntityMeaning | undefined {
   if (component === "binary_sensor" && !entity.isDiagnostic) {
     if (MOTION.includes(deviceClass)) return { kind: "motion", convert: Number };
     if (OPENINGS.includes(deviceClass)) return { kind: "contact", convert: (on) => 1 - on };
+    if (deviceClass === "moisture" && !RAIN.test(name)) return { kind: "leak", convert: Number };
   }
   if (component === "binary_sensor" && deviceClass === "battery") {
     return { kind: "battery", convert: (isLow) => 100 * (1 - isLow) };

@@ -162,9 +162,10 @@ export class WirelessSensor implements Sensor {
     for (const channel of this.values.values()) {
       if (!channel.isWaiting) continue;
       channel.isWaiting = false;
-      const { kind, value, part, ageMs = 0 } = channel.measurement;
+      const { kind, value, part, isCached, ageMs = 0 } = channel.measurement;
       const sensor = part === undefined ? this.name : `${this.name}.${part}`;
-      this.emit?.(toReading(this.config, { sensor, kind, value, ...(ageMs > 0 && { ageMs }) }));
+      const reading = toReading(this.config, { sensor, kind, value, ...(ageMs > 0 && { ageMs }) });
+      this.emit?.(isCached ? { ...reading, isCached } : reading);
     }
   }
 

@@ -46,7 +46,7 @@ interface KindProperties {
   readonly spreadMax?: number;
   /**
    * People call a room cold, dry or quiet below `low`, and hot, humid or noisy above `high`.
-   * Only these kinds have a column in `watercooler rooms` and a target in Home Assistant.
+   * These kinds have a column in `watercooler rooms` and a target in Home Assistant.
    */
   readonly comfort?: { readonly low: number; readonly high: number };
   /** The sensible range of a target, if it is smaller than the plausible one. */

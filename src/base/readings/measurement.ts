@@ -13,7 +13,7 @@ const UNIX_S_MIN = 1e9;
 const UNIX_MS_MIN = UNIX_S_MIN * SECOND_MS;
 
 export const VALUE_RULE =
-  "Use true or false for motion and contact, and a number for all other kinds.";
+  "Use true or false for motion, contact and leak, and a number for all other kinds.";
 const TIME_RULE =
   "Use a time such as 2026-12-01T09:30:00Z, or a Unix timestamp in seconds or milliseconds.";
 
@@ -25,7 +25,10 @@ export const measurementSchema = v.object({
   kind: v.picklist(KIND_NAMES, `Use one of these kinds: ${KIND_NAMES.join(", ")}.`),
   value: v.pipe(
     v.union([finite, v.boolean()], VALUE_RULE),
-    v.description("The measured value. For `contact`, true means closed and false means open."),
+    v.description(
+      "The measured value. For `contact`, true means closed and false means open. " +
+        "For `leak`, true means wet.",
+    ),
   ),
   unit: optional(
     v.nullable(v.string('The unit must be a string, such as "F".')),

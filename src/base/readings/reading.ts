@@ -19,6 +19,8 @@ export interface Reading {
   readonly everyMs: Millis;
   /** Time since the measurement. Missing: 0. */
   readonly ageMs?: Millis;
+  /** The sensor hasn't just sent it: a Pi or a broker repeats it. This only matters for leaks. */
+  readonly isCached?: true;
   /** For a count that is sent only when somebody passes a door. */
   readonly isPassage?: true;
   /** Only a value from a script or a board has this. */

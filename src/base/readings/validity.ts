@@ -95,6 +95,9 @@ export function rhythmAfter(sent: Sent, previous: Previous | undefined): Rhythm 
   const isRepeat = sent.value === previous.value;
   if (isState(sent.kind) && !isRepeat) return { ...rhythm, burstMs: 0 };
 
+  // Some leak sensors repeat their alarm while they are wet, and sleep while they are dry.
+  if (sent.kind === "leak" && sent.value !== 0) return rhythm;
+
   // Some motion sensors send "motion" for each movement, and never its end.
   const isMovement = sent.kind === "motion" && sent.value !== 0;
   const next = withPause(rhythm, pauseMs);

@@ -49,6 +49,7 @@ const OTHER_NAMES: { readonly [K in Kind]?: readonly string[] } = {
     "bewegung",
   ],
   contact: ["door", "window", "opening", "porta", "janela", "tur", "fenster"],
+  leak: ["waterleak", "flood", "fugadeagua"],
   count: ["people", "persons", "occupants", "peoplecount", "occupantcount", "occupancycount"],
 };
 const KIND_BY_NAME = new Map(
@@ -63,6 +64,14 @@ const INACTIVE = /^(off|clear|unoccupied|vacant|absent|no motion|inactive)$/;
 /** A contact that is "on" is open, as in Home Assistant. */
 const OPEN = /^(open|opened|on|abert[ao]|offen|geöffnet)$/;
 const CLOSED = /^(closed|close|shut|off|fechad[ao]|geschlossen)$/;
+const WET = /^(wet|on|detected|leak|molhad[ao]|nass)$/;
+const DRY = /^(dry|off|clear|no leak|sec[ao]|trocken)$/;
+
+const USUAL_STATES = { one: ACTIVE, zero: INACTIVE, hint: "on or off" };
+const OWN_STATES: { readonly [K in Kind]?: typeof USUAL_STATES } = {
+  contact: { one: CLOSED, zero: OPEN, hint: "open or closed" },
+  leak: { one: WET, zero: DRY, hint: "wet or dry" },
+};
 
 const NUMBER_AND_UNIT = /^([+-]?[.,]?\d(?:[\d.,]*\d)?\.?(?:e[+-]?\d+)?)[\s,;]*([\p{L}%°].*)?$/iu;
 /** A unit has no digits, except for the exponent in µg/m3. */
@@ -126,8 +135,8 @@ function numberOf(kind: Kind, digits: string): number {
 }
 
 function readState(kind: Kind, word: string): Result<WrittenValue> {
-  const [one, zero] = kind === "contact" ? [CLOSED, OPEN] : [ACTIVE, INACTIVE];
+  const { one, zero, hint } = OWN_STATES[kind] ?? USUAL_STATES;
   if (YES.test(word) || one.test(word)) return ok({ value: 1, unit: "" });
   if (NO.test(word) || zero.test(word)) return ok({ value: 0, unit: "" });
-  return err(`is not a valid state. Enter ${kind === "contact" ? "open or closed" : "on or off"}`);
+  return err(`is not a valid state. Enter ${hint}`);
 }

@@ -21,6 +21,7 @@ export const DEVICE_KINDS: Readonly<Record<keyof Catalogues["add-device"]["kinds
   },
   motion: { icon: "motion", ways: ["bluetooth", "zigbee", "motion", "door_counter"] },
   contact: { icon: "window", ways: ["bluetooth", "zigbee", "window", "door"] },
+  leak: { icon: "water", ways: ["bluetooth", "zigbee", "leak"], ifNotFound: ["esphome"] },
   plug: {
     icon: "devices",
     ways: ["wifi", "tasmota", "zigbee", "relay", "http"],
@@ -36,6 +37,12 @@ const PRESETS: Readonly<Partial<Record<Way, Values>>> = {
   motion: { platform: "gpio", kind: "motion", motion: { filters: [{ delayed_off: "1min" }] } },
   window: CONTACT,
   door: { ...CONTACT, mounted_on: "door" },
+  leak: {
+    ...CONTACT,
+    kind: "leak",
+    // Interference on a long cable must not raise an alert, and a drying probe flickers.
+    leak: { filters: [{ delayed_on: "500ms" }, { delayed_off: "10s" }, { delta: 1 }] },
+  },
   door_counter: { pull: "up" },
   ir: { kind: "cooling" },
   i2c: { platform: "bme280" },

@@ -1,9 +1,10 @@
 import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
-import { isBooleanKind, isRoomKind } from "#base/readings/kind";
+import { isBooleanKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { calibrated, withChannel } from "#office/devices/shared/calibration";
+import { canBeRuledOut } from "#office/devices/shared/counting";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { lastingUrl } from "#office/status/shared/lasting-url";
@@ -130,7 +131,7 @@ export function DeviceActions({
         )}
       </Folded>
       {readings
-        .filter(({ kind }) => isRoomKind(kind))
+        .filter(({ kind }) => canBeRuledOut(kind))
         .map((reading) => (
           <Channel
             key={reading.channel}

@@ -140,7 +140,7 @@ interface AdoptProps extends Props {
 /** A model or an address, such as "H5075" or "0x00158d", and no name that a person chose. */
 const TECHNICAL_NAME = /[a-z]\d|\d[a-z]|\d{4}/i;
 /** The first of these that a sensor measures names it. */
-const NAMING_KINDS = ["co2", "pm25", "motion", "temperature", "power"] as const;
+const NAMING_KINDS = ["leak", "co2", "pm25", "motion", "temperature", "power"] as const;
 
 /** Asks only what the discovered device can't know. The tap on a room adopts the device. */
 function Adopt({ office, room: chosen, found, settings }: AdoptProps) {

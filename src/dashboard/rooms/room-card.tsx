@@ -271,9 +271,12 @@ export function shownReadings(
 export function MainReading({ kind, reading }: KindReading) {
   const { format } = useLocale();
   const t = useTexts("common");
+  const title = t(`${kind}.title`, { ns: "kinds" });
+  // On its own, "Dry" could describe the air.
+  const needsTitle = kind === "leak";
   return (
     <p class={`temperature${reading.stale ? " stale" : ""}`} title={sourceText(reading, format)}>
-      <span class="visually-hidden">{t(`${kind}.title`, { ns: "kinds" })} </span>
+      <span class={needsTitle ? "reading-title" : "visually-hidden"}>{title} </span>
       <span class="value">{format.value(kind, reading.value)}</span>
       <span class="unit"> {format.unit(reading.unit)}</span>
     </p>

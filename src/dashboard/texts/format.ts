@@ -49,6 +49,7 @@ export function createFormat(
   const offsetMs = (atMs: number) => inOffice(atMs).getTime() - (atMs - (atMs % MINUTE_MS));
   const valueText = (kind: ReadingKind, value: number | boolean): string => {
     if (kind === "motion") return value === true ? t("motion") : t("noMotion");
+    if (kind === "leak") return value === true ? t("wet") : t("dry");
     if (kind === "relay") return t(value === true ? "switched.on" : "switched.off");
     // A closed contact is a closed door.
     if (typeof value === "boolean") return value ? t("closed") : t("open");

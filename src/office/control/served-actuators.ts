@@ -53,7 +53,7 @@ import { needOf, sharingFault, thermostatInputs, unitInputs } from "./thermostat
 /** How often to poll the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
 /** Readings of these kinds trigger a check immediately, instead of waiting for the next poll. */
-const URGENT_KINDS: readonly string[] = ["motion", "contact", "count"];
+const URGENT_KINDS: readonly string[] = ["motion", "contact", "leak", "count"];
 /** A lamp's change is written when the lamp responds, or after this time at the latest. */
 const UNWRITTEN_MS_MAX = SECOND_MS / 4;
 /** An actuator's previous Pi has this long to release the actuator and write its last row. */

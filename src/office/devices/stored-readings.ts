@@ -120,6 +120,16 @@ export function writtenAt({ stamp }: Entry, { ageMs, wallMs }: StoredReading): M
   return ageMs > 0 && wallMs !== undefined ? wallMs : Math.max(0, stamp.wallMs - ageMs);
 }
 
+interface LeakState {
+  readonly value: number | boolean;
+  readonly changedMs?: Millis | undefined;
+}
+
+/** Sorts the states of one leak sensor from the earliest to the latest. In a tie, wet is later. */
+export function compareLeakStates(left: LeakState, right: LeakState): number {
+  return (left.changedMs ?? 0) - (right.changedMs ?? 0) || Number(left.value) - Number(right.value);
+}
+
 /** The last readings of a sensor of this node, with their present age. */
 export function lastReadings(context: NodeContext, sensor: string): readonly StoredReading[] {
   const row = sampleTable.row(context.replica, context.self, sensor);

@@ -46,7 +46,7 @@ const reading = record({
   room: optional(text(9, NAME_BYTES_MAX)),
   /** The part of its age that the value had when it was first written. Missing: 0. */
   lateMs: optional(uint(10)),
-  /** For a wireless motion or contact: the time of its last change. Each change has a later one. */
+  /** For a state that several Pis may report: when it changed. Each change has a later time. */
   changedMs: optional(uint(11)),
   /**
    * For a wireless value that a Pi repeats: the time from the measurement until the repeat, from
@@ -81,9 +81,12 @@ function aged<S extends SampleRecord>(sample: S, moreMs: number): S {
 /** A repeated value gets this age, so that a change which another Pi hears now is newer. */
 export const REPEAT_AGE_MS = 2 * SECOND_MS;
 
-/** A wireless window may not say it again, and after a restart its last state pauses heating. */
-function isChangeOfContact({ kind, changedMs, ageMs = 0 }: SampleRecord["readings"][number]) {
-  return kind === "contact" && changedMs !== undefined && ageMs < REPEAT_AGE_MS;
+/** A wireless window or a leak sensor may not repeat its state, so that is saved promptly. */
+function isLastingState(one: SampleRecord["readings"][number]): boolean {
+  const { kind, value, changedMs, ageMs = 0 } = one;
+  const isChange = changedMs !== undefined && ageMs < REPEAT_AGE_MS;
+  if (kind === "leak") return isChange || value !== 0;
+  return kind === "contact" && isChange;
 }
 
 /**
@@ -98,7 +101,7 @@ export const sampleTable = singleWriterTable({
   aged,
   lists: ["rooms"],
   isRoutine: ({ readings }) => readings.every(({ kind }) => !isKind(kind) || isSlowKind(kind)),
-  isSavedSeldom: ({ readings }) => !readings.some(isChangeOfContact),
+  isSavedSeldom: ({ readings }) => !readings.some(isLastingState),
   isKeptEncoded: true,
 });
 

@@ -23,7 +23,12 @@ import {
 import { roomOfReading } from "../devices/sample-index.ts";
 import { countsForRoom } from "../devices/shared/counting.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
-import { type StoredReading, type StoredSample, writtenAt } from "../devices/stored-readings.ts";
+import {
+  compareLeakStates,
+  type StoredReading,
+  type StoredSample,
+  writtenAt,
+} from "../devices/stored-readings.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
 import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
 import type { DoorFold } from "./doors.ts";
@@ -117,7 +122,7 @@ export function sampleView(
 function factsOf(
   replica: Replica,
   { node: { origin }, name, isUnproven, isAbsent }: NamedNode,
-  { sensor }: StoredSample,
+  { sensor, readings }: StoredSample,
   context: ReadingsContext,
 ): SampleFacts {
   const { self, nowMs, arrivals } = context;
@@ -132,7 +137,9 @@ function factsOf(
   if (device && isInNetwork(device) && !isHeardByRadio(device)) {
     // The last value of a dead Pi is shown, soon as stale, until another Pi has one.
     const isLast = isAbsent && device.role === "sensor";
-    isShown = isLast || reporters().includes(origin);
+    // A Pi that no longer listens to a leak sensor may still have its latest state.
+    const hasLeakState = isWirelessSensor(device) && readings.some(({ kind }) => kind === "leak");
+    isShown = isLast || hasLeakState || reporters().includes(origin);
   }
 
   const mayFail = deviceFailures(replica).has(id);
@@ -148,9 +155,14 @@ function hasSameFacts(facts: SampleFacts, others: SampleFacts): boolean {
 
 /** Sorts readings by age. Of those that several Pis have for one sensor, one is left. */
 export function newestFirst(all: ReadingView[]): readonly ReadingView[] {
+  const leaks = all.filter(({ kind }) => kind === "leak").sort(compareLeakStates);
+  const latestLeaks = new Map(leaks.map(({ channel, value }) => [channel, value]));
+
   const best = new Map<string, ReadingView>();
   for (const view of all) {
     if (view.channel === undefined) continue;
+    if (view.kind === "leak" && view.value !== latestLeaks.get(view.channel)) continue;
+
     const other = best.get(view.channel);
     if (other === undefined || freshFirst(view, other) < 0) best.set(view.channel, view);
   }
@@ -214,13 +226,14 @@ function roomReadings(room: string, all: readonly ReadingView[], rules: RoomRule
 
 /**
  * The value of a room, from its readings of one kind. Simulated and old ones only count if there
- * are no others.
+ * are no others. However, a room is never dry while one of its leak sensors last said "wet".
  */
 export function roomReading(
   all: readonly ReadingView[],
   rule: RoomRule,
 ): RoomReadingView | undefined {
-  const sorted = [...all].sort(freshFirst);
+  const wet = all.filter(({ kind, value }) => kind === "leak" && value === true);
+  const sorted = (wet.length > 0 ? wet : all).toSorted(freshFirst);
   const current = sorted.filter(({ stale }) => !stale);
   const real = current.filter(({ simulated }) => !simulated);
   const [newest] = sorted;
@@ -319,6 +332,14 @@ export function mountingOf(device: Device | undefined) {
   return device?.settings.mounted_on === "door" ? "door" : "window";
 }
 
+/** The age from which it is a problem that a reading is stale. */
+function overdueAgeMs({ kind, sending }: StoredReading, device: Device | undefined): Millis {
+  if (sending) return sending.overdueMs ?? Infinity;
+
+  // After a restart, a leak sensor may sleep for a day. Its driver reports a longer silence.
+  return kind === "leak" && isWirelessSensor(device) ? Infinity : -Infinity;
+}
+
 function readingView(
   { entry, heardMs }: HeldEntry,
   reading: StoredReading,
@@ -336,7 +357,7 @@ function readingView(
   const markedMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
   const brokenMs = Math.min(markedMs, bornMs < failedMs ? failedMs : Infinity);
   const stale = nowMs > staleMs || isUnproven || brokenMs < Infinity;
-  const overdueMs = reading.sending ? bornMs + (reading.sending.overdueMs ?? Infinity) : -Infinity;
+  const overdueMs = bornMs + overdueAgeMs(reading, device);
   const isQuiet = stale && nowMs <= overdueMs && !isUnproven && failedMs === -Infinity;
   const mountedOn = kind === "contact" && mountingOf(device);
   const view: ReadingView = {
@@ -354,6 +375,7 @@ function readingView(
     ...(!countsForRoom(device?.counts_for_room, sensor, kind) && { isRuledOut: true }),
     ...(isPushed(device) && { channel: reading.key }),
     ...(isWireless && { channel: reading.key, heldMs }),
+    ...(kind === "leak" && { changedMs: reading.changedMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
     ...(stale && { staleSinceMs: Math.min(Math.max(staleMs, firstWrittenMs), brokenMs) }),

@@ -35,6 +35,8 @@ export interface ReadingView {
   readonly simulated: boolean;
   /** The reading doesn't count for its room. See `devices/shared/counting.ts`. */
   readonly isRuledOut?: true;
+  /** Orders the states that several Pis have for a leak sensor. See `sensors/leak-states.ts`. */
+  readonly changedMs?: Millis | undefined;
   /** Only a contact has this. */
   readonly mountedOn?: "window" | "door";
   /** For a motion sensor that sees none: how long it has seen none. Undefined if unknown. */

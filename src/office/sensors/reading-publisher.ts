@@ -5,12 +5,18 @@ import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import type { NodeContext } from "#mesh/node-context";
-import { isHeardByRadio, officeDevices, wasEverAdopted } from "../devices/devices.ts";
+import {
+  isHeardByRadio,
+  isWirelessSensor,
+  officeDevices,
+  wasEverAdopted,
+} from "../devices/devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { StoredReading } from "../devices/stored-readings.ts";
 import { lastReadings, storedReading, writeReadings } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
+import { hasLatestLeakState, stampLeakState } from "./leak-states.ts";
 import type { Sensors } from "./sensors.ts";
 import { WirelessPublisher } from "./wireless/publisher.ts";
 
@@ -76,7 +82,7 @@ export class ReadingPublisher implements Service {
 
   private take(reading: Reading, sensor: Sensor): void {
     if (this.wireless.take(reading)) return;
-    this.collect(reading);
+    this.collect(reading, sensor);
     if (canWait(sensor, reading)) this.cancelHold ??= this.hold();
     // A sensor reports its kinds one after another, and they are written together.
     else void Promise.resolve().then(() => this.writeDue());
@@ -101,7 +107,10 @@ export class ReadingPublisher implements Service {
       const room = rooms.get(id);
       if (room === undefined) {
         const isGone = before.has(id) || wasEverAdopted(context.replica, id);
-        if (isGone && !isHeardByRadio(all.get(id))) sampleTable.delete(context, sensor);
+        if (!isGone || isHeardByRadio(all.get(id))) continue;
+
+        const isNeeded = isWirelessSensor(all.get(id)) && hasLatestLeakState(context, sensor);
+        if (!isNeeded) sampleTable.delete(context, sensor);
       } else if (room !== (before.get(id) ?? room) && sensor !== `${id}.${before.get(id)}`) {
         // The values of a room that a script named stay in it.
         this.writeDue();
@@ -112,13 +121,19 @@ export class ReadingPublisher implements Service {
     }
   }
 
-  private collect(reading: Reading): void {
+  private collect(reading: Reading, { platform }: Sensor): void {
     const { sensor, kind } = reading;
     if (this.due.get(sensor)?.has(kind)) this.writeDue();
     const readings = this.due.get(sensor) ?? new Map<Kind, StoredReading>();
     this.due.set(sensor, readings);
     const shown = { ...reading, value: this.doors.shown(reading) };
-    readings.set(kind, storedReading(this.context, shown, this.stillMs(reading)));
+    const stored = storedReading(this.context, shown, this.stillMs(reading));
+    // A script may send each state to a different Pi.
+    const needsOrder = kind === "leak" && platform === "push";
+    readings.set(
+      kind,
+      needsOrder ? { ...stored, changedMs: stampLeakState(this.context, reading) } : stored,
+    );
   }
 
   private writeDue(): void {

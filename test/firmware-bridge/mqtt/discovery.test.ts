@@ -253,7 +253,7 @@ test("abbreviations, ~ and whole devices are understood, programs are not, our o
       ],
     },
     {
-      what: "odd isn't supported: sensor temperature °F {{ value | int / 10 }}",
+      what: "odd isn't supported: sensor temperature °F",
       where: "MQTT odd",
     },
     { what: "broken isn't supported: {oops?[2J", where: "MQTT broken" },
@@ -314,7 +314,7 @@ test("a device says what is not understood, and no other value takes that place"
   };
   assert.deepEqual(await discoveredOf(entities, { t: 225, dew_point: 8.2, humidity: 40 }), [
     "one (M1) | mqtt_sensor | 40",
-    "one (M1) is only partly supported (left out: sensor temperature °C {{ value_json.t / 10 }})",
+    "one (M1) is only partly supported (left out: sensor temperature °C)",
   ]);
 });
 

@@ -86,6 +86,20 @@ test("switches share one connection, and one for a restart is never used", async
   await isFree();
 });
 
+test("a binary moisture sensor is a leak sensor, unless it detects rain", async (context) => {
+  const { answers, probe } = await serve(context);
+  const drain = frame(12, key(2, 1), text(3, "Drain"), text(5, "moisture"));
+  const rain = frame(12, key(2, 2), text(3, "Rain"), text(5, "moisture"));
+  answers[11] = [...drain, ...rain, ...frame(19)];
+  answers[20] = [...frame(21, key(1, 1), [16, 1]), ...frame(21, key(1, 2))];
+
+  const [found] = await probe();
+  assert.deepEqual(
+    found?.values?.map(({ kind, value }) => [kind, value]),
+    [["leak", 1]],
+  );
+});
+
 test("an air conditioner is offered alone, and a strange mode is unknown", async (context) => {
   const { address, answers, probe } = await serve(context);
   const offOrCool = [7 * 8, 0, 7 * 8, 2];

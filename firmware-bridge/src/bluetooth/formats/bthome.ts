@@ -50,6 +50,7 @@ const OBJECTS = new Map<number, [Kind, (data: Buffer) => number, number?]>([
   [0x11, ["contact", isOff]], // Opening.
   [0x12, ["co2", unsigned]],
   [0x1a, ["contact", isOff]], // Door.
+  [0x20, ["leak", isOn]], // Moisture.
   [0x21, ["motion", isOn]],
   [0x23, ["motion", isOn]], // Occupancy.
   [0x25, ["motion", isOn]], // Presence.
@@ -100,7 +101,7 @@ function decrypt(data: Buffer, address: string, key: Uint8Array): Buffer | undef
   }
 }
 
-function readObjects(objects: Buffer): { values: Measurement[]; battery: number | undefined } {
+function readObjects(objects: Buffer) {
   const values: Measurement[] = [];
   let battery: number | undefined;
   const all = [...split(objects)];
@@ -114,7 +115,10 @@ function readObjects(objects: Buffer): { values: Measurement[]; battery: number 
     const place = values.filter((other) => other.kind === kind).length + 1;
     values.push(place === 1 ? { kind, value } : { kind, value, part: String(place) });
   }
-  return { values, battery };
+
+  // A leak sensor may sleep until it gets wet, even if its header doesn't say so.
+  const maySleep = values.some(({ kind }) => kind === "leak");
+  return { values, battery, ...(maySleep && { sendsOnlyChanges: true }) };
 }
 
 /** Stops at an object that is cut off or unknown, because the start of the next is not known. */

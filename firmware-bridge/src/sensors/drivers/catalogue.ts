@@ -99,8 +99,10 @@ export const SENSOR_PLATFORMS = {
       chip,
       pull,
       kind: v.pipe(
-        oneOf(["motion", "contact"]),
-        v.description("Whether this is a motion sensor, or a door or window contact."),
+        oneOf(["motion", "contact", "leak"]),
+        v.description(
+          "Whether this is a motion sensor, a door or window contact, or a leak sensor.",
+        ),
       ),
       mounted_on: mountedOn,
       inverted,

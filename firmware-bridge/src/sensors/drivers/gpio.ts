@@ -8,7 +8,7 @@ interface GpioConfig extends BaseConfig {
   readonly pin: number;
   readonly chip?: string;
   readonly pull?: "up" | "down";
-  readonly kind: "motion" | "contact";
+  readonly kind: "motion" | "contact" | "leak";
   /** A low level means yes. */
   readonly inverted: boolean;
   readonly debounceMs: Millis;

@@ -15,7 +15,7 @@ import { signalQuality } from "#office/devices/shared/signal";
 import { piName } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { quantity, terminalFormats } from "../../format.ts";
+import { formatReading, quantity, terminalFormats } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
 import { deviceOf, devicesOf, named, pisOf, settingsOf } from "./named.ts";
@@ -122,7 +122,7 @@ type Value = Pick<ReadingDocument, "kind" | "value" | "unit"> & { readonly stale
 
 function valuesText(values: readonly Value[], degrees: Degrees): string {
   const text = ({ kind, value, unit, stale }: Value) =>
-    `${kind} ${quantity(value, unit, degrees)}${stale ? " (stale)" : ""}`;
+    `${kind} ${formatReading(kind, { value, unit }, degrees)}${stale ? " (stale)" : ""}`;
   return values.map(text).join(", ");
 }
 

@@ -7,7 +7,7 @@ import { feedCheckSchema } from "#office/calendars/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { Cli } from "../../cli.ts";
-import { ago, quantity, roomTitle } from "../../format.ts";
+import { ago, formatReading, quantity, roomTitle } from "../../format.ts";
 import { problemLine } from "../../problem-line.ts";
 import { readLine } from "../../prompt.ts";
 import { presentName, typedRoom } from "../../room-names.ts";
@@ -147,7 +147,7 @@ function readingTable(cli: Cli, { readings, targets }: RoomDocument, degrees: De
 
   return cli.table(rows, [
     { title: "KIND", cell: ({ kind }) => kind },
-    { title: "VALUE", cell: ({ now }) => (now ? quantity(now.value, now.unit, degrees) : "-") },
+    { title: "VALUE", cell: ({ kind, now }) => (now ? formatReading(kind, now, degrees) : "-") },
     { title: "TARGET", cell: ({ target: to }) => (to ? quantity(to.value, to.unit, degrees) : "") },
     { title: "UPDATED", cell: ({ now }) => (now ? ago(now.age_s) : "-") },
     { title: "SENSOR", cell: ({ sensors }) => sensors ?? "-", dropRank: 1 },

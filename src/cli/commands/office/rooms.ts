@@ -2,10 +2,9 @@ import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
-import type { RoomReadingDocument } from "#office/rooms/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { ago, quantity, roomTitle } from "../../format.ts";
+import { ago, formatReading, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
 import { type RoomOptions, room, stateText } from "./room.ts";
@@ -37,11 +36,13 @@ export const commands = {
 } satisfies CommandFile;
 
 /** Kinds with a column. A single room shows all kinds. The last ones are dropped first. */
-const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort !== undefined).map((kind, at) => ({
-  kind,
-  title: kind === "temperature" ? "TEMP" : kind.toUpperCase(),
-  ...(kind === "temperature" || kind === "co2" ? {} : { dropRank: 2 + at }),
-}));
+const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "leak").map(
+  (kind, at) => ({
+    kind,
+    title: kind === "temperature" ? "TEMP" : kind.toUpperCase(),
+    ...(["temperature", "co2", "leak"].includes(kind) ? {} : { dropRank: 2 + at }),
+  }),
+);
 
 /** Prints all rooms with their newest readings. */
 async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): Promise<void> {
@@ -74,7 +75,7 @@ async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): 
     { title: "FLOOR", cell: (one) => (floors.size > 1 && one.floor) || "", dropRank: 1 },
     ...kinds.map((column) => ({
       ...column,
-      cell: (one: RoomDocument) => readingCell(one.readings[column.kind], degrees),
+      cell: (one: RoomDocument) => readingCell(one, column.kind, degrees),
     })),
     { title: "STATE", cell: stateText },
     { title: "PEOPLE", cell: (one) => String(one.occupancy.count ?? ""), dropRank: 1 },
@@ -89,9 +90,10 @@ function compare(left: string, right: string): number {
   return left.localeCompare(right, undefined, { numeric: true });
 }
 
-function readingCell(reading: RoomReadingDocument | undefined, degrees: Degrees): Cell {
+function readingCell({ readings }: RoomDocument, kind: string, degrees: Degrees): Cell {
+  const reading = readings[kind];
   if (reading === undefined) return "-";
-  const text = quantity(reading.value, reading.unit, degrees);
+  const text = formatReading(kind, reading, degrees);
   return reading.stale ? { text, tone: "dim" } : text;
 }
 

@@ -18,7 +18,7 @@ import { sensorName } from "#office/rooms/shared/sensor-name";
 import { blocks } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { unreachable } from "../../client.ts";
-import { localSeconds, quantity, roomTitle } from "../../format.ts";
+import { formatReading, localSeconds, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { typedRoom } from "../../room-names.ts";
 import { whyUnknown } from "./unknown-reason.ts";
@@ -177,7 +177,7 @@ function printRooms(
     if (only !== undefined && room !== only) continue;
     for (const [kind, { value, unit, sensor, at, stale, simulated }] of Object.entries(readings)) {
       const notes = [
-        quantity(value, unit, degrees),
+        formatReading(kind, { value, unit }, degrees),
         stale ? "stale" : "",
         simulated ? "simulated" : "",
       ];

@@ -67,6 +67,7 @@ async function send(cli: Cli, words: readonly string[], options: GivenFields): P
 
 /** The reading as it was understood, with the unit that applies if none was named. */
 function understood({ kind, value, unit }: SentReading): string {
+  if (kind === "leak") return `leak ${value ? "wet" : "dry"}`;
   if (kind === "contact") return `contact ${value ? "closed" : "open"}`;
   return `${kind} ${value} ${unit ?? UNITS[unitOf(kind)].symbol}`.trim();
 }

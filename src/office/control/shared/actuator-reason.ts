@@ -116,7 +116,7 @@ function nameOf(reason: Reason, state: Switched): keyof Catalogues["actuator-rea
   }
   if ("aim" in reason) return "standby-regulated";
   if (reason.type !== "beyond" && reason.type !== "within") return reason.type;
-  if (reason.kind === "motion" || reason.kind === "contact") {
+  if (reason.kind === "motion" || reason.kind === "contact" || reason.kind === "leak") {
     return `${reason.kind}-${reason.value > 0 ? "yes" : "no"}`;
   }
   return reason.target === undefined ? "limit" : "target";

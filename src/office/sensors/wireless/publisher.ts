@@ -38,6 +38,12 @@ import {
   sharedSamplesTable,
 } from "../../devices/tables.ts";
 import { offlineNodes, SILENT_MS, wasReachedSince } from "../../nodes/contact.ts";
+import {
+  contradictsLeakState,
+  hasLatestLeakState,
+  mayChangeLeakState,
+  stampLeakState,
+} from "../leak-states.ts";
 import type { Sensors } from "../sensors.ts";
 
 /** Slow values are written this often. All Pis do it in the same second, to wake less often. */
@@ -207,7 +213,13 @@ export class WirelessPublisher {
     const newest = this.newest.get(keyOf(event.reading));
     const isOvertaken =
       newest && newest.held.entry.origin !== context.self && newest.measuredMs >= event.measuredMs;
-    if (this.isStopped || isOvertaken || !differs(event.reading, newest)) return;
+    if (this.isStopped || isOvertaken) return;
+
+    const isNews = contradictsLeakState(context, event.reading)
+      ? mayChangeLeakState(event.reading)
+      : differs(event.reading, newest);
+    if (!isNews) return;
+
     writeReadings(context, event.reading.sensor, [this.stored(device, event)]);
   }
 
@@ -260,9 +272,9 @@ export class WirelessPublisher {
     const isOld = nowMs >= dueMs + waitMs;
     if (this.isStarting && origin !== this.context.self) return undefined;
     if (reading.everyMs === 0 || !(isOld || inherits || newest.isOrphan)) return undefined;
-    if (!this.hasKnownAge(held)) return undefined;
+    if (!this.hasKnownAge(held) || contradictsLeakState(this.context, reading)) return undefined;
     if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
-    const same = waiting?.reading ?? { ...reading, simulated: false };
+    const same: Reading = waiting?.reading ?? { ...reading, simulated: false, isCached: true };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
   }
 
@@ -287,6 +299,8 @@ export class WirelessPublisher {
       heldMs: this.heldMs({ reading, measuredMs }) || undefined,
     };
     if (isSlowKind(kind)) return stored;
+    if (kind === "leak") return { ...stored, changedMs: stampLeakState(this.context, reading) };
+
     const { changedMs = 0 } = last?.reading ?? {};
     const nextMs = Math.max(Math.floor(this.context.clock.wallMs()), changedMs + 1);
     const isSame = last?.reading.value === value;
@@ -347,7 +361,7 @@ export class WirelessPublisher {
       const device = officeDevices(context.replica).get(deviceOfSensor(row.key));
       if (!isWirelessSensor(device)) continue;
       if (readingsIn(row.entry).some((one) => this.isNeeded(one, row))) continue;
-      sampleTable.delete(context, row.key);
+      if (!hasLatestLeakState(context, row.key)) sampleTable.delete(context, row.key);
     }
   }
 

@@ -111,7 +111,7 @@ function mainSentence(
   }
 
   const { kind, direction } = next;
-  if (kind === "motion" || kind === "contact") {
+  if (kind === "motion" || kind === "contact" || kind === "leak") {
     return t(`when.${to}`, { subject, event: t(`readings.${kind}-${direction}`) });
   }
 

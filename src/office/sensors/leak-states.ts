@@ -1,0 +1,61 @@
+// Puts the states of a leak sensor in order, across all Pis that report it.
+//
+// A leak sensor may say "wet" once and then sleep, so an older "dry" must never take its place. The
+// age of a reading can't ensure that, because Pis repeat values, and a restart loses their ages.
+// Instead, each new state gets a higher `changedMs` than all known ones, like a Lamport timestamp.
+
+import type { Reading } from "#base/readings/reading";
+import type { Millis } from "#base/time/time";
+import type { NodeContext } from "#mesh/node-context";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
+import { compareLeakStates, readingsIn } from "../devices/stored-readings.ts";
+import { sampleTable } from "../devices/tables.ts";
+
+/** Finds a sensor's latest state, however stale it is, and the Pi that wrote it last. */
+export function findLeakState({ replica }: NodeContext, sensor: string) {
+  const states = [...replica.origins()].flatMap(({ origin }) => {
+    const entry = sampleTable.row(replica, origin, sensor)?.entry;
+    const reading = entry && readingsIn(entry).find(({ kind }) => kind === "leak");
+    if (entry === undefined || reading === undefined) return [];
+
+    const { value, changedMs = 0 } = reading;
+    return { origin, value, changedMs, stampMs: entry.stamp.wallMs };
+  });
+
+  states.sort(
+    (left, right) =>
+      compareLeakStates(left, right) ||
+      left.stampMs - right.stampMs ||
+      compareTexts(left.origin, right.origin),
+  );
+  return states.at(-1);
+}
+
+/** Whether this Pi's entry has a sensor's latest state, and must therefore be kept. */
+export function hasLatestLeakState(context: NodeContext, sensor: string): boolean {
+  return findLeakState(context, sensor)?.origin === context.self;
+}
+
+/** Whether a reading is a leak state, and the office's latest state is the opposite. */
+export function contradictsLeakState(
+  context: NodeContext,
+  { sensor, kind, value }: Pick<Reading, "sensor" | "kind" | "value">,
+): boolean {
+  return kind === "leak" && (findLeakState(context, sensor)?.value ?? value) !== value;
+}
+
+/** A cached state can start a leak, which may have begun while all Pis were off, but not end one. */
+export function mayChangeLeakState({ value, everyMs, isCached }: Reading): boolean {
+  return everyMs > 0 && (value !== 0 || !isCached);
+}
+
+/** Returns the `changedMs` for a leak reading that this Pi is about to write. */
+export function stampLeakState(context: NodeContext, reading: Reading): Millis {
+  const { value, changedMs = 0 } = findLeakState(context, reading.sensor) ?? {};
+  const isRepeat = reading.isCached || reading.everyMs === 0;
+  if (isRepeat && value === reading.value) return changedMs;
+  if (!mayChangeLeakState(reading)) return 0;
+
+  const nextMs = Math.max(Math.floor(context.clock.wallMs()), changedMs + 1);
+  return Math.min(nextMs, Number.MAX_SAFE_INTEGER);
+}

@@ -1,0 +1,173 @@
+import assert from "node:assert/strict";
+import test, { type TestContext } from "node:test";
+import "#firmware-bridge/mqtt/sensor";
+import type { Problem } from "#base/problems/problem";
+import { readValue } from "#base/readings/written";
+import { MINUTE_MS, SECOND_MS } from "#base/time/time";
+import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
+import type { Platform } from "#firmware-bridge/sensors/platform";
+import { polling } from "#firmware-bridge/wifi/polling";
+import type { RoomDocument } from "#office/rooms/schemas";
+import { MemoryDevice } from "../../support/fakes/byte-stream.ts";
+import { addressOf, leakSensor } from "../../support/fakes/radio.ts";
+import { announceZigbee, zigbeeId } from "../../support/fakes/zigbee.ts";
+import type { MemoryPi } from "../../support/memory-office.ts";
+import { bluetoothOffice } from "../devices/wireless/bluetooth-office.ts";
+
+const TOPIC = "zigbee2mqtt/sink";
+const ZIGBEE_ENTITIES = {
+  "binary_sensor/water_leak": { device_class: "moisture", payload_on: true, payload_off: false },
+};
+/** Each source is in a room of the same name. */
+const SOURCES = {
+  gpio: { platform: "gpio", kind: "leak", pin: 17, pull: "up", inverted: true },
+  zigbee: { platform: "mqtt_sensor", discovery_id: zigbeeId(1) },
+  bthome: { platform: "bluetooth", mac: addressOf(1), sends: "changes" },
+  esphome: { platform: "esphome", address: "192.0.2.2", mac: addressOf(2), update_interval: "2s" },
+  serial: { platform: "serial", path: "/dev/ttyACM0" },
+  script: { platform: "push" },
+};
+type Source = keyof typeof SOURCES;
+const ALL = Object.keys(SOURCES) as Source[];
+const WIRELESS = ["zigbee", "bthome"] as const;
+const SLEEPING = [...WIRELESS, "script"] as const;
+
+async function startOffice(context: TestContext, pis: number, sources: readonly Source[]) {
+  const { office, send } = await bluetoothOffice(context, pis);
+  const [first = assert.fail(), second = first] = office.pis;
+  const board = new MemoryDevice();
+  let isWet = false;
+
+  // The protocol of ESPHome needs real sockets, and is covered by `wifi/esphome.slow.test.ts`.
+  const { serial, esphome }: Record<"serial" | "esphome", Platform> = SENSOR_PLATFORMS;
+  const { create } = serial;
+  const createSerial: Platform["create"] = (config, deps) =>
+    create(config, { ...deps, openSerial: () => board.open });
+  const createEsphome: Platform["create"] = async (config, deps) =>
+    polling(config, deps, async () => ({ values: [{ kind: "leak", value: Number(isWet) }] }));
+  context.mock.method(serial, "create", createSerial);
+  context.mock.method(esphome, "create", createEsphome);
+
+  const add = async (ids: readonly Source[]) => {
+    await first.addDevices({
+      sensors: ids.map((id) => ({ id, name: id, room: id, ...SOURCES[id] })),
+    });
+    await office.run(2 * MINUTE_MS);
+  };
+  const report = async (state: "wet" | "dry", via = first) => {
+    isWet = state === "wet";
+    via.header.drive(17, isWet ? 0 : 1);
+    office.broker.publish(TOPIC, { water_leak: isWet });
+    send(leakSensor(addressOf(1), state), [-60, -70]);
+    if (sources.includes("serial")) board.send(`{"kind":"leak","value":${isWet}}\n`);
+    await via.call("POST /v1/readings", { sensor: "script", kind: "leak", value: isWet });
+    await office.run(3 * SECOND_MS);
+  };
+
+  announceZigbee(office.broker, 1, "sink", ZIGBEE_ENTITIES);
+  await add(sources);
+  return { office, first, second, add, report };
+}
+
+async function assertShown(pi: MemoryPi, rooms: readonly Source[], expected: RegExp) {
+  for (const room of rooms) {
+    const { leak } = (await pi.call<RoomDocument>(`GET /v1/rooms/${room}`)).readings;
+    assert.ok(leak, `${room} has no reading`);
+    assert.match(
+      `${room}: ${leak.stale ? "stale" : "fresh"} ${leak.value ? "wet" : "dry"}`,
+      expected,
+    );
+  }
+}
+
+async function assertNoSilence(pi: MemoryPi) {
+  const alerts = await pi.call<Problem[]>("GET /v1/alerts");
+  assert.deepEqual(
+    alerts.filter(({ type }) => /silent|stale|^sensor-/.test(type)),
+    [],
+  );
+}
+
+test("every source's state reaches another Pi within 3 seconds", async (context) => {
+  const { second, report } = await startOffice(context, 2, ALL);
+  for (const state of ["dry", "wet", "dry"] as const) {
+    await report(state);
+    await assertShown(second, ALL, new RegExp(`fresh ${state}`));
+  }
+});
+
+test("a state stays fresh while its sensor sleeps, and a restart raises no warning", async (context) => {
+  const { office, first, report } = await startOffice(context, 1, SLEEPING);
+  for (const state of ["wet", "dry"] as const) {
+    await report(state);
+    await office.run(18 * MINUTE_MS);
+    await assertShown(first, SLEEPING, new RegExp(`fresh ${state}`));
+    await assertNoSilence(first);
+  }
+
+  await first.stop();
+  await first.start();
+  await office.run(6 * MINUTE_MS);
+  await assertNoSilence(first);
+});
+
+test("another Pi keeps a wireless sensor wet when its Pi loses power", async (context) => {
+  const { office, first, second, report } = await startOffice(context, 2, SLEEPING);
+  await report("dry");
+  await office.run(2 * MINUTE_MS);
+  await report("wet");
+
+  first.kill("powerCut");
+  await office.run(12 * MINUTE_MS);
+  await assertShown(second, WIRELESS, /fresh wet/);
+  await assertShown(second, ["script"], /wet/);
+});
+
+test("after all Pis have restarted, no older dry state replaces a wet one", async (context) => {
+  const { office, first, second, report } = await startOffice(context, 2, SLEEPING);
+  office.broker.publish(TOPIC, { water_leak: false }, "retained");
+  await report("dry");
+  await first.stop();
+  await office.run(2 * MINUTE_MS);
+  await report("wet", second);
+  await office.run(20 * SECOND_MS);
+
+  second.kill();
+  await first.start();
+  await office.run(MINUTE_MS);
+  await second.start();
+  for (let step = 0; step < 75; step++) {
+    await assertShown(second, SLEEPING, /wet/);
+    await office.run(5 * SECOND_MS);
+  }
+  await assertShown(first, SLEEPING, /wet/);
+
+  await report("dry");
+  await assertShown(second, SLEEPING, /fresh dry/);
+});
+
+test("a sensor that is already wet shows so when it is added, and after a restart", async (context) => {
+  const { office, first, add } = await startOffice(context, 1, []);
+  office.broker.publish(TOPIC, { water_leak: true }, "retained");
+  await add(["zigbee"]);
+  await assertShown(first, ["zigbee"], /fresh wet/);
+
+  first.kill("powerCut");
+  await first.start();
+  await office.run(20 * SECOND_MS);
+  await assertShown(first, ["zigbee"], /fresh wet/);
+});
+
+test("a dry sensor doesn't hide a wet one that has died", async (context) => {
+  const { office, first, report } = await startOffice(context, 1, ["script"]);
+  first.measure(1, { kind: "leak", room: "script", sensor: "drowned", everyMs: SECOND_MS });
+  await office.run(MINUTE_MS);
+  await report("dry");
+  await assertShown(first, ["script"], /stale wet/);
+});
+
+test("a state can be written as a word", () => {
+  for (const [value, word] of ["dry", "Wet"].entries()) {
+    assert.deepEqual(readValue("leak", word), { ok: true, value: { value, unit: "" } });
+  }
+});
