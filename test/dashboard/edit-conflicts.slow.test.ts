@@ -79,7 +79,7 @@ test("both holidays are kept, and Undo only takes back the user's changes", { sk
 
 test("a conflict shows a rule as a sentence, even if it was deleted", { skip }, async () => {
   await page.goto(`${api}/#/settings/rules`);
-  await page.locator(".item > summary").click();
+  await page.locator(".item > summary", { hasText: "Open a window." }).click();
   await page.locator("[id='rules.stuffy.above']").fill("800");
   await patch("/v1/settings", { rules: { stuffy: null } });
 

@@ -96,7 +96,7 @@ async function testTeams(page: Page, context: TestContext): Promise<void> {
   assert.match(content.body[0].inlines[0].text, /^This is a test/);
 }
 
-test("an administrator sets advice and takes a change back, without YAML", {
+test("an administrator writes a rule and takes a change back, without YAML", {
   skip,
 }, async (context) => {
   const sensors = [{ platform: "push", name: "air" }];
@@ -128,8 +128,10 @@ test("an administrator sets advice and takes a change back, without YAML", {
 
   const item = (text: string) => page.locator(".item", { hasText: text });
   const stuffy = "When the CO₂ in any room is above 1,000 ppm for 5 min, say “Open a window.”";
-  await item(stuffy).locator("summary").first().click();
-  await item(stuffy).getByRole("button", { name: "Remove" }).click();
+  for (const rule of [stuffy, "risk of frost", "overheating", "water leak"]) {
+    await item(rule).locator("summary").first().click();
+    await item(rule).getByRole("button", { name: "Remove" }).click();
+  }
   await save();
   await page.getByText("Saved. Your changes now apply on all Pis that are online.").waitFor();
   assert.deepEqual(await values(), {});
@@ -147,7 +149,7 @@ test("an administrator sets advice and takes a change back, without YAML", {
   await field("Fri").check();
   await field("Mon").check();
   await save();
-  await page.getByText("Enter some advice to show, or choose a device to switch on.").waitFor();
+  await page.getByText("Enter a message for the alert, or choose a device to switch on.").waitFor();
   await field("say").fill("Open a window.");
   const devices = field("Device to switch on");
   await devices.selectOption("fan");

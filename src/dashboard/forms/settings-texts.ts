@@ -25,7 +25,7 @@ export interface SettingsTexts {
   /** The text for a mistake that a node found. */
   mistake(mistake: InputMistake): string;
   word(word: unknown): string;
-  /** An example of the schema. Only advice is translated. */
+  /** An example of the schema. Only a rule's message is translated. */
   example(text: string): string;
   /** A value as people read it. "" if there is none. */
   value(schema: FormSchema, path: string, value: unknown): string;

@@ -1,29 +1,57 @@
+import { SEVERITIES } from "#base/problems/order";
 import { messageIn } from "#base/problems/rule-message";
 import { newItemId } from "#office/settings/shared/item-id";
 import { type Option, Select } from "../parts/controls.tsx";
 import "./rules.css";
 import { useState } from "preact/hooks";
+import { optionalText } from "#base/language/optional-text";
 import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "#base/readings/kind";
 import { mappingOf, withValue } from "#base/settings/values";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { useForm } from "../forms/form-context.ts";
 import { controlFor } from "../forms/form-schema.ts";
 import { Control } from "../forms/settings-controls.tsx";
 import { Field, Item, type ListProps, Mistake } from "../forms/settings-form.tsx";
-import { roomName } from "../texts/format.ts";
+import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
-import { LIMITS, ruleSentence, type WrittenRule } from "./sentence.ts";
+import { type RuleSensor, useSensors } from "./sensors.ts";
+import { findSide, LIMITS, ruleSentence, type WrittenRule } from "./sentence.ts";
 
 const SWITCHED_KINDS = ["ventilation", "light", "switch"] as const;
 /** The period that is offered until someone enters their own. */
 const DEFAULT_PERIOD = "08:00-18:00";
 /** The fields that describe what triggers a rule. Choosing another cause removes them. */
-const CAUSE_FIELDS = ["kind", "window", "needs", "hysteresis", ...LIMITS];
+const CAUSE_FIELDS = [
+  "kind",
+  "window",
+  "door",
+  "sensor",
+  "each_sensor",
+  "needs",
+  "hysteresis",
+  ...LIMITS,
+];
+/** The limits that stand for yes and no in a kind such as motion. */
+const BOOLEAN_LIMITS = { above: 0, below: 1 } as const;
+/** The option for `each_sensor` in the list of sensors. No sensor can have this key. */
+const EACH_SENSOR = "*";
+/**
+ * These ready-made rules would raise false alerts if they applied everywhere. They start with an
+ * empty value in this field, which the Pi refuses to save.
+ */
+const REQUIRED_FIELDS = new Map([
+  ["server-room", "room"],
+  ["fridge", "sensor"],
+]);
 
 /** The rule that is being edited, as every part of the editor receives it. */
 interface Draft extends Pick<ListProps, "schema" | "path"> {
   readonly rule: WrittenRule;
+  readonly sensors: readonly RuleSensor[];
+  /** The field that must have a value, from `REQUIRED_FIELDS`. */
+  readonly required: string | undefined;
   /** Removes the fields named in `without`, then sets `fields`. */
   set(fields: WrittenRule, without?: readonly string[]): void;
 }
@@ -37,9 +65,10 @@ export function Rules({ schema, path, value, change }: ListProps) {
   const { texts, office } = useForm();
   const locale = useLocale();
   const [added, setAdded] = useState("");
+  const sensors = useSensors();
   const rules = mappingOf(value);
 
-  const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, texts);
+  const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, texts, sensors);
   const add = (name: string, rule: WrittenRule) => {
     setAdded(name);
     change({ ...rules, [name]: rule });
@@ -47,9 +76,12 @@ export function Rules({ schema, path, value, change }: ListProps) {
 
   // A ready rule that only switches something is offered if the office has such a device.
   const kinds = actuatorsForRules(office).map(({ kind }) => kind);
-  const ready = Object.entries(READY_RULES).filter(
-    ([name, rule]) => !(name in rules) && ("say" in rule || kinds.includes(rule.switch)),
-  );
+  const ready = Object.entries(READY_RULES)
+    .filter(([name, rule]) => !(name in rules) && ("say" in rule || kinds.includes(rule.switch)))
+    .map(([name, rule]): [string, WrittenRule] => {
+      const required = REQUIRED_FIELDS.get(name);
+      return [name, required ? { ...rule, [required]: "" } : rule];
+    });
   const addOwn = () => {
     const rule = { kind: "co2", above: 1_000 } as const;
     add(newItemId(rule, rules, { next: Math.random }), rule);
@@ -69,6 +101,8 @@ export function Rules({ schema, path, value, change }: ListProps) {
             schema={schema.items ?? {}}
             path={`${path}.${name}`}
             value={rule}
+            sensors={sensors}
+            required={REQUIRED_FIELDS.get(name)}
             change={(next) => change({ ...rules, [name]: next })}
           />
         </Item>
@@ -93,7 +127,7 @@ function actuatorsForRules({ actuators }: LiveOffice) {
 }
 
 /** The sentence of a rule, with a control for each of its parts. */
-function Editor({ schema, path, value, change }: ListProps) {
+function Editor({ value, change, ...props }: ListProps & Pick<Draft, "sensors" | "required">) {
   const { texts } = useForm();
   const { language } = useLocale().settings;
   const { t } = texts;
@@ -103,12 +137,13 @@ function Editor({ schema, path, value, change }: ListProps) {
     const kept = Object.entries(rule).filter(([key]) => !without.includes(key));
     change({ ...Object.fromEntries(kept), ...fields });
   };
-  const draft = { schema, path, rule, set };
+  const draft = { ...props, rule, set };
   const cause = causeOf(rule);
 
   return (
     <div class="editor">
       <CauseLine draft={draft} />
+      {cause && !rule.switch && <SensorLine draft={draft} />}
       <ConditionLine draft={draft} />
       <Input draft={draft} name="days" lead={t("rules.applies")} />
       {cause && (
@@ -116,12 +151,13 @@ function Editor({ schema, path, value, change }: ListProps) {
           draft={draft}
           name="say"
           lead={t("rules.say")}
-          schema={{ ...schema.properties?.say, examples: [t("rules.adviceHint")] }}
+          schema={{ ...props.schema.properties?.say, examples: [t("rules.messageHint")] }}
           value={messageIn(language, rule.say ?? "")}
         />
       )}
-      {cause !== "window" && !rule.needs && <SwitchLine draft={draft} />}
-      {rule.kind && (
+      {cause && <SeverityLine draft={draft} />}
+      {canSwitch(rule) && <SwitchLine draft={draft} />}
+      {rule.kind && !isBooleanKind(rule.kind) && (
         <details class="more">
           <summary class="small">{texts.t("more")}</summary>
           <Field {...fieldOf(draft, "hysteresis")} />
@@ -131,9 +167,15 @@ function Editor({ schema, path, value, change }: ListProps) {
   );
 }
 
-/** Returns a rule's trigger: "window", a kind of reading, or "" if only its conditions matter. */
+/** Some conditions are only available for alerts. */
+function canSwitch({ window, door, needs, sensor, each_sensor }: WrittenRule): boolean {
+  return !(window || door || needs || each_sensor) && sensor === undefined;
+}
+
+/** Returns a rule's trigger: "window", "door", a kind of reading, or "" if it has none. */
 function causeOf(rule: WrittenRule): string {
   if (rule.window) return "window";
+  if (rule.door) return "door";
   return rule.kind ?? "";
 }
 
@@ -142,10 +184,12 @@ function CauseLine({ draft }: PartProps) {
   const { t, word } = useForm().texts;
   const { rule, set } = draft;
   const cause = causeOf(rule);
-  const kinds = ROOM_KINDS.filter((kind) => !isBooleanKind(kind));
+  const kinds = ROOM_KINDS.filter((kind) => kind !== "contact");
+  const isBoolean = rule.kind !== undefined && isBooleanKind(rule.kind);
   const causes: Option[] = [
     ...optionsOf(kinds, word),
     ["window", t("rules.windowOpen")],
+    ["door", t("rules.doorOpen")],
     ["", t("rules.noValue")],
   ];
 
@@ -158,7 +202,8 @@ function CauseLine({ draft }: PartProps) {
         chosen={cause}
         choose={(next) => chooseCause(draft, next)}
       />
-      {LIMITS.filter((limit) => limit in rule).map((limit) => (
+      {isBoolean && <StateChoice draft={draft} />}
+      {LIMITS.filter((limit) => !isBoolean && limit in rule).map((limit) => (
         <>
           <Choice
             draft={draft}
@@ -177,9 +222,88 @@ function CauseLine({ draft }: PartProps) {
 
 /** Replaces the cause of a rule, and removes any action that the new cause does not allow. */
 function chooseCause({ set }: Draft, cause: string): void {
-  if (isKind(cause)) set({ kind: cause, above: KINDS[cause].comfort?.high }, CAUSE_FIELDS);
-  else if (cause === "") set({}, [...CAUSE_FIELDS, "say"]);
-  else set({ window: "open" }, [...CAUSE_FIELDS, "switch"]);
+  if (cause === "") set({}, [...CAUSE_FIELDS, "say", "severity"]);
+  else if (!isKind(cause)) set({ [cause]: "open" }, [...CAUSE_FIELDS, "switch"]);
+  else if (isBooleanKind(cause)) set({ kind: cause, above: BOOLEAN_LIMITS.above }, CAUSE_FIELDS);
+  else set({ kind: cause, above: KINDS[cause].comfort?.high }, CAUSE_FIELDS);
+}
+
+/** Offers the two states of a kind such as leak in words, in place of a limit. */
+function StateChoice({ draft }: PartProps) {
+  const { t } = useForm().texts;
+  const { rule, set } = draft;
+  const options = (["above", "below"] as const).map(
+    (side) => [side, optionalText(t, "rules.states", `${rule.kind}-${side}`) ?? side] as const,
+  );
+
+  return (
+    <Select
+      aria-label={t("rules.state")}
+      options={options}
+      value={findSide(rule)}
+      choose={(side) => set({ [side]: BOOLEAN_LIMITS[side] }, LIMITS)}
+    />
+  );
+}
+
+/** The control for whether the rule checks the room's value, each sensor, or a single sensor. */
+function SensorLine({ draft }: PartProps) {
+  const { t } = useForm().texts;
+  const { rule, set } = draft;
+  const sensors = draft.sensors.filter(({ kind }) => kind === (rule.kind ?? "contact"));
+  const chosen = sensors.find(({ key }) => key === rule.sensor);
+  const needsSensor = isRequired(draft, "sensor");
+
+  const general: Option[] = needsSensor
+    ? [["", t("rules.chooseSensor")]]
+    : [
+        ["", t("rules.wholeRoom")],
+        [EACH_SENSOR, t("rules.eachSensor")],
+      ];
+  const single = sensors
+    .map(({ key, name, room }): Option => [key, `${roomName(room)}: ${name}`])
+    .sort(([, one], [, other]) => compareNames(one, other));
+  const choose = (next: string) => {
+    if (next === EACH_SENSOR) set({ each_sensor: true }, ["sensor"]);
+    else if (next === "" && !needsSensor) set({}, ["sensor", "each_sensor"]);
+    else set({ sensor: next }, ["each_sensor", "room"]);
+  };
+
+  return (
+    <div class="line">
+      {t("rules.check")}
+      <Choice
+        draft={draft}
+        name="sensor"
+        options={[...general, ...single]}
+        chosen={rule.sensor ?? (rule.each_sensor ? EACH_SENSOR : "")}
+        choose={choose}
+      />
+      {chosen?.kind === "temperature" && chosen.counts_for_room && (
+        <p class="note">
+          {t("rules.sensorCounts", { room: roomName(chosen.room) })}{" "}
+          <a href={deviceHref(chosen.device)}>{t("rules.stopCounting")}</a>
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** The control for the severity of the rule's alert, with what that severity means. */
+function SeverityLine({ draft }: PartProps) {
+  const { t } = useForm().texts;
+  const { severity = "info" } = draft.rule;
+  return (
+    <div class="line">
+      <Choice
+        draft={draft}
+        name="severity"
+        options={SEVERITIES.map((one) => [one, t(`rules.severities.${one}`)])}
+        chosen={severity}
+      />
+      <p class="note">{t(`rules.severityHelps.${severity}`)}</p>
+    </div>
+  );
 }
 
 /** The controls that limit the rule by occupancy, room and time of day. */
@@ -195,16 +319,19 @@ function ConditionLine({ draft }: PartProps) {
     ...optionsOf(["occupied", "empty"], word),
   ];
   const places = rooms.map(({ key, name }): Option => [key, t("rules.inRoom", { room: name })]);
+  const hasRoom = rule.sensor === undefined || rule.room !== undefined;
+  const noRoom = t(isRequired(draft, "room") ? "rules.chooseRoom" : "rules.anyRoom");
   const hours: Option[] = [
     ["", t("rules.anyHour")],
     ["working", word("working")],
+    ["closed", t("rules.closedHours")],
     [period, t("rules.between")],
   ];
 
   return (
     <div class="line">
       <Choice draft={draft} name="while" options={occupancies} />
-      <Choice draft={draft} name="room" options={[["", t("rules.anyRoom")], ...places]} />
+      {hasRoom && <Choice draft={draft} name="room" options={[["", noRoom], ...places]} />}
       <Choice draft={draft} name="hours" options={hours} />
       {rule.hours === period && (
         <Input draft={draft} name="hours" change={(next) => changeHours(next ?? period)} />
@@ -247,19 +374,41 @@ interface ChoiceProps extends PartProps {
 
 /** A drop-down list for one part of the rule. */
 function Choice({
-  draft: { rule, path, set },
+  draft,
   name,
   options,
-  chosen = String(rule[name] ?? ""),
-  choose = (next) => set({ [name]: next || undefined }),
+  chosen = String(draft.rule[name] ?? ""),
+  choose = (next) => draft.set({ [name]: isRequired(draft, name) ? next : next || undefined }),
 }: ChoiceProps) {
-  const { texts } = useForm();
-  const { title } = texts.field(`${path}.${name}`, "");
+  const { texts, mistakes } = useForm();
+  const path = `${draft.path}.${name}`;
+  const { title } = texts.field(path, "");
+  const required = isRequired(draft, name);
 
   // The saved value stays in the list even if it is no longer offered, such as a deleted room.
   const isOffered = options.some(([key]) => key === chosen);
   const shown = isOffered ? options : [...options, ...optionsOf([chosen], texts.word)];
-  return <Select aria-label={title} value={chosen} options={shown} choose={choose} />;
+  return (
+    <>
+      <Select
+        aria-label={title}
+        required={required}
+        value={chosen}
+        options={shown}
+        choose={choose}
+      />
+      {required && chosen === "" && mistakes.has(path) && (
+        <p class="mistake" role="alert">
+          {texts.t("mistakeTexts.missing")}
+        </p>
+      )}
+    </>
+  );
+}
+
+/** A rule that was written in YAML can have the name of a ready-made one, but not its field. */
+function isRequired({ rule, required }: Draft, name: string): boolean {
+  return name === required && rule[name] !== undefined;
 }
 
 /** By default, the input shows and changes the rule's field called `name`. */

@@ -1,6 +1,7 @@
 import { optionalText } from "#base/language/optional-text";
+import type { Severity } from "#base/problems/order";
 import { messageIn } from "#base/problems/rule-message";
-import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
+import { type Kind, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import type { Values } from "#base/settings/values";
 import { RULE_DAYS } from "#config/shared/rule";
@@ -8,12 +9,15 @@ import type { LiveOffice } from "../connection/office.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
+import type { RuleSensor } from "./sensors.ts";
 
 export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
 
-/** A rule as people write it, with temperatures in °C. */
+/** A rule as people write it, in °C. An empty `room` or `sensor` has yet to be chosen. */
 export type WrittenRule = Values & {
   readonly kind?: Kind | undefined;
+  readonly severity?: Severity | undefined;
+  readonly sensor?: string | undefined;
   readonly days?: readonly string[];
 } & { readonly [K in "for" | "room" | "while" | "hours" | "say" | "switch"]?: string | undefined };
 
@@ -23,10 +27,11 @@ export function ruleSentence(
   { actuators }: LiveOffice,
   locale: Locale,
   texts: SettingsTexts,
+  sensors: readonly RuleSensor[] = [],
 ): string {
   const { t } = texts;
-  const { room, say, switch: wanted } = rule;
-  const place = room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom");
+  const { say, severity = "info", switch: wanted } = rule;
+  const place = describePlace(rule, sensors, texts);
   const cause = causeText(rule, place, locale, texts);
   const condition = [cause || place, ...restrictions(rule, locale, texts)].join(" ");
 
@@ -34,33 +39,60 @@ export function ruleSentence(
     actuators.get(`${wanted}`)?.name ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
   const actions = [
     wanted && t("rules.switchOnDevice", { device }),
-    say && t("rules.sayAdvice", { advice: messageIn(locale.settings.language, say) }),
+    say && t(`rules.raise.${severity}`, { message: messageIn(locale.settings.language, say) }),
   ];
   const action = actions.filter(Boolean).join(` ${t("rules.and")} `) || t("rules.doNothing");
 
   const sentence = t(cause ? "rules.sentence" : "rules.withoutCause", { condition, action });
-  // Advice comes last, and has its own full stop.
+  // The message comes last, and has its own full stop.
   return sentence.charAt(0).toUpperCase() + sentence.slice(1) + (say ? "" : ".");
+}
+
+/** For example "in Lab", or "at “Fridge probe”". */
+function describePlace(
+  { room, sensor }: WrittenRule,
+  sensors: readonly RuleSensor[],
+  { t }: SettingsTexts,
+): string {
+  if (sensor === "") return t("rules.unchosen.sensor");
+  if (room === "") return t("rules.unchosen.room");
+  if (sensor !== undefined) {
+    return t("rules.atSensor", {
+      sensor: sensors.find(({ key }) => key === sensor)?.name ?? sensor,
+    });
+  }
+
+  return room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom");
 }
 
 /** For example "the CO₂ in Lab is above 900 ppm for 5 min". Empty if nothing triggers the rule. */
 function causeText(rule: WrittenRule, place: string, locale: Locale, texts: SettingsTexts): string {
   const { t } = texts;
   const span = rule.for ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}` : "";
+  if (rule.window && rule.door) return t("rules.stateIs.contact-below", { place }) + span;
+  if (rule.door) return t("rules.doorIsOpen", { place }) + span;
   if (rule.window) return t("rules.windowIsOpen", { place }) + span;
   if (rule.kind === undefined) return "";
 
+  const state = optionalText(t, "rules.stateIs", `${rule.kind}-${findSide(rule)}`, { place });
+  if (state !== undefined) return state + span;
+
   const kind = kindName(rule.kind, locale.settings.language);
   const limits = limitTexts(rule, rule.kind, locale, texts).join(` ${t("rules.or")} `) || "…";
-  return t("rules.valueIs", { kind, place, limits }) + span;
+  const checksEach = rule.each_sensor && rule.sensor === undefined;
+  return t(checksEach ? "rules.anyValueIs" : "rules.valueIs", { kind, place, limits }) + span;
 }
 
-/** For example "above 900 ppm", or "detected" for motion. */
+/** For a kind such as motion, "above" means that its value is yes, and "below" that it is no. */
+export function findSide(rule: WrittenRule): "above" | "below" {
+  return rule.above === undefined ? "below" : "above";
+}
+
+/** For example "above 900 ppm". */
 function limitTexts(rule: WrittenRule, kind: Kind, { format }: Locale, { word }: SettingsTexts) {
   return LIMITS.flatMap((limit) => {
     const value = rule[limit];
     if (typeof value !== "number") return [];
-    if (isBooleanKind(kind)) return format.value(kind, limit === "above");
 
     const zero = limit.endsWith("target") ? format.toUserUnit(kind, 0) : 0;
     const shown = Number((format.toUserUnit(kind, value) - zero).toFixed(1));
@@ -75,7 +107,9 @@ function restrictions(rule: WrittenRule, locale: Locale, { t, word }: SettingsTe
   const dayNames = RULE_DAYS.filter((day) => days?.includes(day)).map(word);
   const [from, to] = locale.format.hours(hours ?? "").split("–");
   const parts = [
-    hours && (hours === "working" ? word(hours) : t("rules.betweenTimes", { from, to })),
+    hours === "working" && word(hours),
+    hours === "closed" && t("rules.closedHours"),
+    hours?.includes("-") && t("rules.betweenTimes", { from, to }),
     days &&
       t("rules.onDays", { days: new Intl.ListFormat(locale.settings.language).format(dayNames) }),
     rule.while && word(rule.while),

@@ -1,0 +1,29 @@
+import { useMemo } from "preact/hooks";
+import type { DeviceDocument } from "#office/devices/schemas";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import { useDocument } from "../forms/forms.tsx";
+
+/** One kind of reading of one sensor, which a rule can watch. */
+export interface RuleSensor extends ReadingDocument {
+  /** The value for the rule's field `sensor`, which is `ID` or `ID.PART`. */
+  readonly key: string;
+  readonly name: string;
+}
+
+/** Loads all sensors that have a reading, including those that don't count for their room. */
+export function useSensors(): readonly RuleSensor[] {
+  const readings = useDocument<ReadingDocument[]>("/v1/readings");
+  const devices = useDocument<DeviceDocument[]>("/v1/devices");
+
+  return useMemo(() => {
+    const names = new Map(devices?.map(({ id, name }) => [id, name]));
+    return (readings ?? []).map((reading) => {
+      const { device, channel, kind } = reading;
+      const name = names.get(device) ?? device;
+      if (channel === kind) return { ...reading, key: device, name };
+
+      const part = channel.slice(0, channel.lastIndexOf("."));
+      return { ...reading, key: `${device}.${part}`, name: `${name} (${part})` };
+    });
+  }, [readings, devices]);
+}
