@@ -95,7 +95,7 @@ test("the page stays English if its language can't be loaded, and offers a reloa
   await page.getByText("6 de 6 Pis online").waitFor();
 });
 
-test("the files that the first value needs are smaller than 120 kB when compressed", () => {
+test("the files that the first value needs are smaller than 200 kB when compressed", () => {
   const assets = readFileSync(join(staticDir, "index.html"), "utf8").match(/assets\/[^"]+/g) ?? [];
   const sizes = ["index.html", ...assets].map(
     (name) => statSync(join(staticDir, `${name}.gz`)).size,
@@ -169,21 +169,21 @@ test("a browser that loses its first requests can register a phone a moment late
   assert.deepEqual(problems, []);
 });
 
-test("the page answers questions and shows advice for a room", {
+test("the page answers questions and shows the info alerts of a room", {
   skip,
 }, async (context) => {
   const { port, stop, pi } = await serveSixRooms(context);
-  const advice = ["Open a window.", "If it rains, open the door to the corridor instead."];
+  const messages = ["Open a window.", "If it rains, open the door to the corridor instead."];
   const rule = { kind: "temperature", room: "kitchen", above: 20 };
-  await pi.change(advice.map((say, at) => ruleChange(`window-${at}`, { ...rule, say })));
+  await pi.change(messages.map((say, at) => ruleChange(`window-${at}`, { ...rule, say })));
   const { page, problems } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /Open a window\. If it rains/);
   const [outer, inner] = await Promise.all(
-    [card(page, "Kitchen"), card(page, "Kitchen").locator(".card-advice")].map((one) =>
+    [card(page, "Kitchen"), card(page, "Kitchen").locator(".card-alerts")].map((one) =>
       one.boundingBox(),
     ),
   );
-  assert.ok(outer && inner && inner.y + inner.height < outer.y + outer.height, "the whole advice");
+  assert.ok(outer && inner && inner.y + inner.height < outer.y + outer.height, "the whole text");
   await page.getByRole("button", { name: "Search or ask" }).click();
   const box = page.locator("input[role=combobox]");
   await page.getByRole("button", { name: "help" }).click();

@@ -11,7 +11,7 @@ import { nodesFeature } from "#office/nodes/feature";
 import { problemAt } from "#office/nodes/problems";
 import { AS_ADMINISTRATOR } from "../support/api-harness.ts";
 import { node } from "../support/example-views.ts";
-import { asAlert } from "../support/rule-alerts.ts";
+import { asAlert, ruleAlert } from "../support/rule-alerts.ts";
 import {
   accessibilityIssues,
   card,
@@ -49,11 +49,16 @@ const SHOWN = `new Promise((resolve) => setTimeout(resolve)).then(() => [
   document.querySelector(".problem-badge")?.title ?? null,
 ])`;
 
+/** The start time and the silence of each row on the Alerts page. */
+const STATUSES = `new Promise((resolve) => setTimeout(resolve)).then(() =>
+  [...document.querySelectorAll(".alerts .alert-status")].map((status) =>
+    [...status.children].map((part) => part.textContent.trim()).join(" | ")))`;
+
 /** A page that gets changes of the list from the test, because a Pi sends only three a second. */
 async function openReader(context: TestContext, role: "administrator" | "use", path: string) {
   const { port } = await serveKitchen(context);
   const extraHTTPHeaders = role === "administrator" ? AS_ADMINISTRATOR : {};
-  const page = await browser.newPage({ viewport: WALL, extraHTTPHeaders });
+  const page = await browser.newPage({ viewport: WALL, locale: "en-GB", extraHTTPHeaders });
   context.after(() => page.close());
 
   await page.addInitScript(KEEP_SOCKET);
@@ -62,12 +67,13 @@ async function openReader(context: TestContext, role: "administrator" | "use", p
   await (await hasRole).finished();
   await page.getByText(FINE).waitFor();
 
-  /** Returns what the headline and the badge say after the change. */
-  return (change: object) => {
+  /** By default, returns what the headline and the badge say after the change. */
+  const show = (change: object, read = SHOWN) => {
     const data = JSON.stringify({ type: "change", ...change });
     const send = `socket.onmessage(${JSON.stringify({ data })})`;
-    return page.evaluate(`${CONNECTED}.then(() => { ${send}; return ${SHOWN}; })`);
+    return page.evaluate(`${CONNECTED}.then(() => { ${send}; return ${read}; })`);
   };
+  return { page, show };
 }
 
 function exampleOf(type: keyof typeof PROBLEM_TYPES): Problem {
@@ -92,18 +98,44 @@ for (const { name, role, path, reads } of READERS) {
   test(`${name} names each type of problem for its reader while it lasts`, {
     skip,
   }, async (context) => {
-    const show = await openReader(context, role, path);
+    const { show } = await openReader(context, role, path);
     const audiences: readonly ProblemAudience[] = reads;
 
     for (const type of Object.keys(PROBLEM_TYPES) as (keyof typeof PROBLEM_TYPES)[]) {
-      const problem = exampleOf(type);
+      const problem = asAlert(exampleOf(type));
       const title = audiences.includes(problem.audience) ? problemTitle(problem, "en") : null;
-      const badge = path === "/wall" ? null : title;
+      const badge = path === "/wall" || problem.severity === "info" ? null : title;
       assert.deepEqual(await show({ alerts: [problem] }), [title ?? FINE, badge], type);
       assert.deepEqual(await show({ gone: { alerts: [problem.id] } }), [FINE, null], type);
     }
   });
 }
+
+test("each type of alert shows its start time and its silence", { skip }, async (context) => {
+  const { page, show } = await openReader(context, "administrator", "/");
+  await openView(page, "Alerts");
+  await page.getByText("Nothing needs your attention").waitFor();
+
+  for (const type of Object.keys(PROBLEM_TYPES) as (keyof typeof PROBLEM_TYPES)[]) {
+    const alert = asAlert(exampleOf(type));
+    const firing = await show({ alerts: [alert] }, STATUSES);
+    assert.match(String(firing), /^Since 5 Jan.* 0?8:00 .* Silence$/, type);
+
+    const silenced = { ...alert, silenced_until: "2026-01-06T10:00:00.000Z" };
+    const marked = await show({ alerts: [silenced] }, STATUSES);
+    assert.match(String(marked), /^Since 5 Jan.*Silenced until 6 Jan.* 10:00/, type);
+    await show({ gone: { alerts: [alert.id] } });
+  }
+});
+
+test("a rule's info alert is shown once, and its room looks fine", { skip }, async (context) => {
+  const { page, show } = await openReader(context, "use", "/");
+  const alerts = [ruleAlert("Water the plants.", "kitchen")];
+
+  assert.deepEqual(await show({ alerts }), [FINE, null]);
+  assert.equal(await page.locator(".card-alerts").innerText(), "Water the plants.");
+  assert.equal(await page.locator(".room.trouble").count(), 0);
+});
 
 /** A dead Pi with an effect, a weak battery, a broken setting, and the six rooms' own problems. */
 async function serveTroubledOffice(context: TestContext) {
@@ -122,7 +154,7 @@ async function serveTroubledOffice(context: TestContext) {
     problemOf(fault("battery-low", { percent: 3 }), { subject, room: "kitchen" }),
     problemAt({ id: hall.host.id, name: "hall-pi", room: "hall" }, chat),
     ...alerts.list().filter(({ room }) => room !== "library"),
-  ];
+  ].map(asAlert);
   const list = context.mock.method(alerts, "list", () => listed);
   return { ...served, listed, list };
 }
@@ -140,11 +172,11 @@ test("one tap leads from every view to all problems, which say what to do", {
   await waitForText(card(page, "Kitchen"), /Thermometer has a/);
   await screenshot(page, "problems-first");
 
-  const badge = page.getByRole("link", { name: `${listed.length} problems` });
+  const badge = page.getByRole("link", { name: `Alerts ${listed.length} alerts` });
   for (const view of ["People", "Devices", "Pis"]) {
     await openView(page, view);
     await badge.click();
-    await waitForText(rows(page).first(), /library-pi is offline.*Check its power.*Failure/);
+    await waitForText(rows(page).first(), /library-pi is offline.*Check its power.*Warning/);
     await waitForText(page.getByRole("list", { name: "Related alerts" }), /No data from/);
   }
   await waitForText(rows(page), /Thermometer.*Kitchen.*\(3%\)\. Replace it/);
@@ -199,10 +231,10 @@ async function openManyDevices(context: TestContext) {
   }));
   const problems = devices.flatMap(({ id, name, room, battery }, at) => {
     const place = { subject: { kind: "device", id, name }, room } as const;
-    if (at === 1) return problemOf(fault("valve-off"), place);
+    if (at === 1) return problemOf(fault("valve-off"), { ...place, severity: "critical" });
     return battery < 80 ? problemOf(fault("battery-low", { percent: battery }), place) : [];
   });
-  context.mock.method(pi.use(alertsFeature), "list", () => problems);
+  context.mock.method(pi.use(alertsFeature), "list", () => problems.map(asAlert));
 
   const { page } = await openPage(browser, context, port, { viewport: WALL });
   await page.route("**/v1/devices", (route) => route.fulfill({ json: devices }));
@@ -229,7 +261,7 @@ test("many equal alerts are one row that unfolds", { skip }, async (context) => 
   await page.getByRole("link", { name: "All alerts 13" }).waitFor();
   await waitForText(
     tableRow(page, "12 devices have a low battery"),
-    /Replace the batteries.*Notice/,
+    /Replace the batteries.*Warning/,
   );
   assert.equal(await rows(page).count(), 2);
 
@@ -238,8 +270,8 @@ test("many equal alerts are one row that unfolds", { skip }, async (context) => 
   assert.equal(await page.getByRole("link", { name: "has a low battery" }).count(), 12);
   await screenshot(page, "problems-grouped");
 
-  await page.getByRole("link", { name: "Notices 12" }).click();
-  await tableRow(page, "Failure").waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "Warnings 12" }).click();
+  await tableRow(page, "Critical").waitFor({ state: "detached" });
 });
 
 test("a visitor reads problems in her language, without the chores", { skip }, async (context) => {
@@ -289,7 +321,7 @@ test("a value is grey as soon as its card says that its Pi is offline", {
 });
 
 test("the headline names a type with the name of an object's method", { skip }, async (context) => {
-  const show = await openReader(context, "administrator", "/");
+  const { show } = await openReader(context, "administrator", "/");
   const odd = { type: "constructor", figures: {}, text: "it is odd" };
   const alerts = [problemAt(node(1, "a"), odd), problemAt(node(2, "b"), odd)];
   assert.match(String(await show({ alerts })), /^[ab]: it is odd/);

@@ -62,7 +62,7 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
     },
     {
       title: t("setUpNotifications"),
-      isDone: Object.values(mappingOf(notifications)).some(receivesAlerts),
+      isDone: Object.values(mappingOf(notifications)).some(receivesCriticalAlerts),
       content: (
         <p>
           {t("notificationsHelp")} <a href={settingsHref("alerts")}>{t("chooseDestination")}</a>
@@ -104,8 +104,10 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** Every type of destination receives alerts, unless its `events` leave them out. */
-function receivesAlerts(destination: unknown): boolean {
-  const { events } = mappingOf(destination);
-  return !Array.isArray(events) || events.includes("alerts");
+/** Whether a destination receives the critical alerts of all rooms, which it does by default. */
+function receivesCriticalAlerts(destination: unknown): boolean {
+  const { events, rooms } = mappingOf(destination);
+  if (Array.isArray(rooms) && rooms.length > 0) return false;
+
+  return !Array.isArray(events) || events.includes("critical");
 }

@@ -1,5 +1,5 @@
-import type { Problem } from "#base/problems/problem";
 import type { RecordingDocument } from "#demo/schemas";
+import type { AlertDocument } from "#office/alerts/schemas";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { ActuatorDocument } from "#office/control/schemas";
 import type { HostDocument, ReporterDocument, SubnetDocument } from "#office/network/schemas";
@@ -21,7 +21,7 @@ export interface Items {
   readonly actuators: ActuatorDocument;
   readonly thermostats: ThermostatDocument;
   readonly bookings: BookingsDocument;
-  readonly alerts: Problem;
+  readonly alerts: AlertDocument;
 }
 
 type Lists = { readonly [List in keyof Items]: readonly Items[List][] } & {

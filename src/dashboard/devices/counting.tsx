@@ -42,17 +42,20 @@ interface CountingFormProps {
 /** Rules out one channel of a device, or lets it count again. */
 export function CountingForm({ reading, channels }: CountingFormProps) {
   const t = useTexts("devices");
-  const { device, channel, room, counts_for_room: counts } = reading;
-  const toggle = () =>
-    editDevice(device, (settings) => ({
-      ...settings,
-      counts_for_room: withCounting(settings.counts_for_room, { [channel]: !counts }, channels),
-    }));
-
+  const { room, counts_for_room: counts } = reading;
   const button = t(counts ? "counting.stop" : "counting.start", { room: roomName(room) });
   return (
-    <Form button={button} submit={toggle} isMinor>
+    <Form button={button} submit={() => toggleCounting(reading, channels)} isMinor>
       <p class="muted">{t("counting.help")}</p>
     </Form>
   );
+}
+
+/** Reverses whether a reading counts, without affecting the other `channels` of its device. */
+export function toggleCounting(reading: ReadingDocument, channels: readonly string[]) {
+  const { device, channel, counts_for_room: counts } = reading;
+  return editDevice(device, (settings) => ({
+    ...settings,
+    counts_for_room: withCounting(settings.counts_for_room, { [channel]: !counts }, channels),
+  }));
 }

@@ -7,6 +7,7 @@ import { RoomActuators } from "../control/actuators.tsx";
 import { Allowed } from "../forms/allowed.tsx";
 import { type ChartSubject, History } from "../history/history-view.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { findSensor } from "../problems/chart-link.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
@@ -26,6 +27,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const t = useTexts("devices");
   const { devices, readings } = useDevices(office, `?device=${id}`);
   const problems = useProblems().about("device", id);
+  const ruleAlerts = useProblems().all.filter((alert) => findSensor(alert)?.device === id);
   const isAdministrator = may(useUser(), "administer");
   const device = devices?.find((one) => one.id === id);
   if (devices === undefined) return <Loading />;
@@ -75,6 +77,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       >
         <DeviceMenu office={office} device={device} />
       </PageTitle>
+      <ProblemNotes problems={ruleAlerts} />
       {!(room && actuator) && <ProblemNotes problems={problems} />}
       {device.may_keep_heating && <HeatingWarning />}
       {device.warning && !device.may_keep_heating && <p class="note poor">{device.warning}</p>}

@@ -6,7 +6,8 @@ import { Icon } from "../parts/icon.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { historyRevision, spanParameters } from "./history.ts";
 import { type ChartSpan, HOUR_S, lastNight, NIGHT_AGO_S_MAX } from "./office-time.ts";
-import { type ChartPeriod, PERIODS } from "./period.tsx";
+import type { ChartPeriod } from "./period.tsx";
+import { PERIODS } from "./period-lengths.ts";
 
 const ICONS = { heating: "heating", cooling: "cooling", use: "people" } as const;
 const BANDS = ["heating", "cooling", "use"] as const;

@@ -11,7 +11,8 @@ import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";
 import { spanParameters } from "./history.ts";
-import { PERIODS, PeriodChoice, useChartPeriod } from "./period.tsx";
+import { PeriodChoice, useChartPeriod } from "./period.tsx";
+import { PERIODS } from "./period-lengths.ts";
 import { RoomStrips } from "./room-strips.tsx";
 import { SpaceNote } from "./space-note.tsx";
 

@@ -24,7 +24,8 @@ import {
   sinceFirstPoint,
 } from "./history.ts";
 import type { ChartSpan } from "./office-time.ts";
-import { PERIODS, PeriodChoice, useChartPeriod } from "./period.tsx";
+import { PeriodChoice, useChartPeriod } from "./period.tsx";
+import { PERIODS } from "./period-lengths.ts";
 import { SpaceNote } from "./space-note.tsx";
 import { WrongReadings } from "./wrong-readings.tsx";
 

@@ -1,3 +1,4 @@
+import { PERIODS } from "./period-lengths.ts";
 import "./period.css";
 import { useMemo } from "preact/hooks";
 import { setQuery, useQuery } from "../browser/address.ts";
@@ -5,14 +6,6 @@ import { nodeNowMs } from "../browser/node-clock.ts";
 import { Segmented } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
-
-export const PERIODS = {
-  hour: { spanS: 3_600, stepS: 60 },
-  day: { spanS: 86_400, stepS: 600 },
-  week: { spanS: 7 * 86_400, stepS: 3_600 },
-  month: { spanS: 30 * 86_400, stepS: 14_400 },
-  year: { spanS: 365 * 86_400, stepS: 86_400 },
-} as const;
 
 /** The time that a chart shows. */
 export interface ChartPeriod {

@@ -3,6 +3,7 @@ import {
   ArrowUp,
   BatteryLow,
   Bell,
+  BellOff,
   Calendar,
   ChartLine,
   ChevronDown,
@@ -85,7 +86,8 @@ const ICONS = {
   lowBattery: BatteryLow,
   fine: CircleCheck,
   failure: CircleX,
-  notice: Info,
+  info: Info,
+  silenced: BellOff,
   alerts: Bell,
 
   // Controls

@@ -1,10 +1,11 @@
 import { useLocale } from "../texts/locale.ts";
 import { titleOf, useProblems } from "./reader-problems.ts";
+import { isSerious } from "./room-look.ts";
 
-/** The number of problems, in the colour of the worst. It stands in the link to their list. */
+/** The number of warnings and critical alerts, in the colour of the worst. */
 export function ProblemBadge() {
   const locale = useLocale();
-  const { all } = useProblems();
+  const all = useProblems().all.filter(isSerious);
   const [worst] = all;
   if (worst === undefined) return null;
 

@@ -2,7 +2,7 @@ import { apiUrl, wasOnline } from "../connection/serving-pi.ts";
 import { problemHelpHref } from "../parts/help-pages.ts";
 import { useTexts } from "../texts/locale.ts";
 
-/** Follows the advice for a problem, and opens the manual's section about its type. */
+/** Follows the description of an alert, and opens the manual's section about its type. */
 export function LearnMore({ type }: { readonly type: string }) {
   const t = useTexts("common");
   const path = problemHelpHref(type);

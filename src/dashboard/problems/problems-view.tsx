@@ -3,10 +3,9 @@ import { lazy } from "../parts/lazy.tsx";
 import "./problems.css";
 import { useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
-import { SEVERITIES, type Severity } from "#base/problems/order";
+import { SEVERITIES } from "#base/problems/order";
 import type { Problem } from "#base/problems/problem";
 import { rulesOf } from "#base/problems/problem-types";
-import { problemSentence, withoutFullStop } from "#base/problems/sentence";
 import { useQuery } from "../browser/address.ts";
 import {
   deviceHref,
@@ -25,10 +24,14 @@ import { DataTable } from "../table/data-table.tsx";
 import { type CountedOption, FilterCounts } from "../table/filter-counts.tsx";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
+import { SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
+import { AlertStatus } from "./alert-status.tsx";
 import { alone, type Cause, causesOf, grouped, type ProblemGroup, problemsIn } from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
+import { PastAlerts } from "./past-alerts.tsx";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
 import { SEVERITY_LOOKS } from "./severity-looks.ts";
+import { Silences } from "./silences.tsx";
 
 const ConflictList = lazy(async () => (await import("./conflicts.tsx")).ConflictList);
 
@@ -82,12 +85,15 @@ export function ProblemsView() {
       sortValue: (group) => placesOf(group) || undefined,
     },
     {
-      key: "advice",
-      title: t("alerts.advice"),
+      key: "remedy",
+      title: t("alerts.remedy"),
       cell: (group) => (
-        <p class="advice">
-          {withUnbrokenUnits(adviceOf(group, locale))} <LearnMore type={group.first.type} />
-        </p>
+        <>
+          <p class="alert-sentence">
+            {withUnbrokenUnits(describeRemedy(group, locale))} <LearnMore type={group.first.type} />
+          </p>
+          <AlertStatus alerts={group.causes.map(({ problem }) => problem)} />
+        </>
       ),
     },
     {
@@ -99,31 +105,35 @@ export function ProblemsView() {
     },
   ];
   return (
-    <div class="alerts">
-      <PageTitle title={t("tabs.problems")} />
-      {all.length > 0 && <FilterCounts path={PROBLEMS_HREF} rows={rows} options={options} />}
-      <DataTable
-        label={t("tabs.problems")}
-        rows={rows}
-        keyOf={({ key }) => key}
-        columns={columns}
-        details={details}
-        counted={options}
-        searchText={(group) =>
-          problemsIn(group)
-            .map((one) => searchText(one, locale))
-            .join(" ")
-        }
-        searchLabel={t("alerts.filter")}
-        empty={<EmptyState icon="fine" title={t("noProblems")} />}
-      />
-      {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
-      {isAdministrator && <ConflictList />}
-    </div>
+    <>
+      <div class="alerts">
+        <PageTitle title={t("tabs.problems")} />
+        {all.length > 0 && <FilterCounts path={PROBLEMS_HREF} rows={rows} options={options} />}
+        <DataTable
+          label={t("tabs.problems")}
+          rows={rows}
+          keyOf={({ key }) => key}
+          columns={columns}
+          details={details}
+          counted={options}
+          searchText={(group) =>
+            problemsIn(group)
+              .map((one) => searchText(one, locale))
+              .join(" ")
+          }
+          searchLabel={t("alerts.filter")}
+          empty={<EmptyState icon="fine" title={t("noProblems")} />}
+        />
+        {!isAdministrator && <SignInNote text={t("choresAfterSignIn")} />}
+        {isAdministrator && <ConflictList />}
+      </div>
+      {isAdministrator && <Silences />}
+      <PastAlerts />
+    </>
   );
 }
 
-/** The tiles count problems, like the badge, although one row can hold many. */
+/** The tiles count problems, although one row can hold many. */
 function severityOptions(all: ProblemList, { t }: Locale): CountedOption<ProblemGroup>[] {
   return [
     {
@@ -152,14 +162,6 @@ function SeverityCell({ group }: { group: ProblemGroup }) {
     <span class={`severity is-${severity}`}>
       {t(`alerts.severities.${severity}`)}{" "}
       {count > 1 && <small>{t("alerts.inRow", { count })}</small>}
-    </span>
-  );
-}
-
-function SeverityIcon({ severity }: { severity: Severity }) {
-  return (
-    <span class={`severity is-${severity}`}>
-      <Icon name={SEVERITY_LOOKS[severity].icon} />
     </span>
   );
 }
@@ -222,10 +224,11 @@ function Entry({ problem, effects, children: icon }: Cause & { children?: Compon
         {icon}
         <a href={hrefOf(problem)}>{titleOf(problem, locale)}</a>
         <span> {placeOf(problem)} </span>
-        <p class="advice">
+        <p class="alert-sentence">
           {withUnbrokenUnits(sentenceOf(problem, locale))} <LearnMore type={problem.type} />
         </p>
       </div>
+      <AlertStatus alerts={[problem]} />
       {effects.length > 0 && <Effects effects={effects} />}
     </div>
   );
@@ -256,11 +259,11 @@ function groupTitle({ first, causes: { length: count } }: ProblemGroup, locale: 
   return several ?? locale.t("alerts.andSimilar", { title, count: count - 1 });
 }
 
-function adviceOf({ first, causes }: ProblemGroup, locale: Locale): string {
+function describeRemedy({ first, causes }: ProblemGroup, locale: Locale): string {
   const sentence = sentenceOf(first, locale);
   if (causes.length === 1) return sentence;
 
-  const forAll = optionalText(locale.t, "alerts.adviceForAll", first.type);
+  const forAll = optionalText(locale.t, "alerts.remedyForAll", first.type);
   if (forAll !== undefined) return forAll;
   if (causes.every(({ problem }) => sentenceOf(problem, locale) === sentence)) return sentence;
   return locale.t("alerts.example", { name: first.subject.name, sentence });
@@ -278,31 +281,6 @@ function placesOf({ causes }: ProblemGroup): string {
 
 function searchText(problem: Problem, locale: Locale): string {
   return `${titleOf(problem, locale)} ${placeOf(problem)} ${sentenceOf(problem, locale)}`;
-}
-
-export function sentenceOf(problem: Problem, { settings, format }: Locale): string {
-  const sentence = problemSentence(problem, settings.language, {
-    formats: format.formats,
-    degrees: (degC) => format.quantity("temperature", degC),
-  });
-  if (problem.figures.detail === undefined) return sentence;
-
-  // A driver's error is only a clause. Other sentences may begin with a name, such as "lab-pi".
-  return `${sentence.charAt(0).toUpperCase()}${withoutFullStop(sentence.slice(1))}.`;
-}
-
-/** Keeps each value or range, such as "19–25 °C", on one line with its unit. */
-function withUnbrokenUnits(sentence: string) {
-  // Splitting by a group leaves the values at the odd positions.
-  return sentence.split(/(\d[\d.,–]*\s(?:°[CF]|ppm|%))/).map((part, at) =>
-    at % 2 === 0 ? (
-      part
-    ) : (
-      <span key={at} class="unbroken">
-        {part}
-      </span>
-    ),
-  );
 }
 
 /** More Pis with the same problem are only counted. */

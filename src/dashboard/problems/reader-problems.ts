@@ -4,14 +4,21 @@ import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import { optionalText } from "#base/language/optional-text";
+import { isOfType } from "#base/problems/fault";
 import { inOrder, isFor, type ProblemAudience } from "#base/problems/order";
 import type { Problem, ProblemSubject } from "#base/problems/problem";
+import { messageIn } from "#base/problems/rule-message";
+import { withoutFullStop } from "#base/problems/sentence";
+import { isBooleanKind, isKind } from "#base/readings/kind";
+import type { AlertDocument } from "#office/alerts/schemas";
 import { problemTitle } from "#office/alerts/shared/title";
 import type { LiveOffice } from "../connection/office.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
+import { findSensor } from "./chart-link.ts";
+import { isSerious } from "./room-look.ts";
 
-export type ProblemList = readonly Problem[];
+export type ProblemList = readonly AlertDocument[];
 
 /** Each list has the worst first. An empty one is always the same array, for `memo`. */
 export interface ReaderProblems {
@@ -51,6 +58,23 @@ export function titleOf(problem: Problem, { settings }: Locale): string {
   const isRoom = subject.kind === "room" || subject.kind === "calendar";
   const name = isRoom ? roomName(subject.id) : subject.name;
   return problemTitle({ ...problem, subject: { ...subject, name } }, settings.language);
+}
+
+/** Returns the messages of the alerts that rules have raised, each message once. */
+export function listRuleMessages(problems: ProblemList, locale: Locale): readonly string[] {
+  const alerts = problems.filter((one) => isOfType(one, "rule"));
+  return [...new Set(alerts.map((alert) => writeMessage(alert, locale)))];
+}
+
+/** Adds the reading of a single sensor, because the room's value next to it may look harmless. */
+function writeMessage(alert: Problem, { settings, format }: Locale): string {
+  const message = messageIn(settings.language, String(alert.figures.say));
+  const kind = String(alert.figures.kind);
+  if (!isSerious(alert) || !findSensor(alert)) return message;
+  if (!isKind(kind) || isBooleanKind(kind)) return message;
+
+  const reading = format.quantity(kind, Number(alert.figures.value)).trim().replace(" ", "\u00a0");
+  return `${withoutFullStop(message)} (${reading}).`;
 }
 
 /** Names all problems, causes first. Several of one type become "2 Pis are offline". */

@@ -2,5 +2,5 @@
 export const SEVERITY_LOOKS = {
   critical: { icon: "failure", tone: "bad" },
   warning: { icon: "problem", tone: "warning" },
-  info: { icon: "notice", tone: "warning" },
+  info: { icon: "info", tone: "neutral" },
 } as const;

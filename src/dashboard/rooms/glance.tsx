@@ -1,17 +1,21 @@
 import type { TFunction } from "i18next";
+import { isOfType } from "#base/problems/fault";
 import { DISCOMFORTS } from "#config/shared/comfort-range";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { withQuery } from "../browser/address.ts";
 import { PROBLEMS_HREF, roomHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
-import { canWait } from "../problems/room-look.ts";
+import { findChartHref } from "../problems/chart-link.ts";
+import { type ProblemList, titleOf, titlesOf } from "../problems/reader-problems.ts";
+import { canWait, isCritical, isSerious, isSuggestion } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { isFree } from "./room-rows.ts";
 
 /** Problems get this many letters, so that the headline fits a wall screen. */
 const TITLES_LENGTH_MAX = 64;
+/** This many critical alerts are named, however long their titles are. */
+const CRITICAL_TITLES_MAX = 3;
 const LENGTH_MIN = 40;
 
 const ATTENTION_HREF = withQuery("#/", { show: "attention" });
@@ -19,7 +23,7 @@ export const PEOPLE_IN_HREF = withQuery("#/people", { show: "in" });
 
 /** One part of the line that answers "how is the office" first. */
 interface GlancePart {
-  readonly tone: "trouble" | "fine" | "plain";
+  readonly tone: "critical" | "trouble" | "info" | "fine" | "plain";
   readonly text: string;
   readonly href?: string;
 }
@@ -35,7 +39,9 @@ interface Props {
 export function Glance({ office, problems, counts }: Props) {
   const locale = useLocale();
   const { t } = locale;
-  const parts = troubleParts(office, problems, locale);
+  // "Open a window" belongs on the card. The headline already says that the room is stuffy.
+  const named = problems.filter((one) => !isSuggestion(one));
+  const parts = troubleParts(office, named, locale);
   if ([...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0)) {
     if (parts.length === 0) parts.push({ tone: "fine", text: t("allFine") });
     if (counts !== "none") parts.push(...countParts(office, t));
@@ -47,7 +53,7 @@ export function Glance({ office, problems, counts }: Props) {
     <p class="glance" style={{ "--length": Math.max(LENGTH_MIN, length) }}>
       {parts.map(({ text, tone, href }) => (
         <span key={text} class={tone}>
-          {href && (tone === "trouble" || counts === "links") ? <a href={href}>{text}</a> : text}
+          {href && (tone !== "plain" || counts === "links") ? <a href={href}>{text}</a> : text}
         </span>
       ))}
     </p>
@@ -59,23 +65,39 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   const rooms = [...office.rooms.values()].filter((room) => room.out_of_range.length > 0);
   const nameAll = (some: ProblemList) =>
     titlesOf(some, locale).map((title) => troublePart(title, PROBLEMS_HREF));
+  const critical = nameCriticalAlerts(problems, locale);
+  const warnings = problems.filter(({ severity }) => severity === "warning");
+  const infos = nameAll(problems.filter((one) => !isSerious(one)));
   const parts = [
-    ...nameAll(problems.filter((one) => !canWait(one))),
+    ...critical,
+    ...nameAll(warnings.filter((one) => isOfType(one, "rule"))),
+    ...nameAll(warnings.filter((one) => !isOfType(one, "rule") && !canWait(one))),
     ...discomfortParts(rooms, t),
-    ...nameAll(problems.filter(canWait)),
+    ...nameAll(warnings.filter(canWait)),
+    ...infos.map((part): GlancePart => ({ ...part, tone: "info" })),
   ];
 
   const titles = parts.map(({ text }) => text);
+  const namedMin = Math.min(critical.length, CRITICAL_TITLES_MAX) || 1;
   const named = parts.filter(
-    (_, at) => at === 0 || titles.slice(0, at + 1).join("").length <= TITLES_LENGTH_MAX,
+    (_, at) => at < namedMin || titles.slice(0, at + 1).join("").length <= TITLES_LENGTH_MAX,
   );
   const omitted = parts.slice(named.length);
   if (omitted.length === 0) return named;
 
-  const total = omitted.some(({ href }) => href === PROBLEMS_HREF)
+  const total = omitted.some(({ tone, href }) => tone === "critical" || href === PROBLEMS_HREF)
     ? troublePart(t("problemTotal", { count: problems.length }), PROBLEMS_HREF)
     : troublePart(t("outOfRange.total", { count: rooms.length }), ATTENTION_HREF);
   return [...named, total];
+}
+
+/** Links each critical alert to its chart. Two sensors in one room can raise the same alert. */
+function nameCriticalAlerts(problems: ProblemList, locale: Locale): GlancePart[] {
+  const parts = problems.filter(isCritical).map((alert): GlancePart => {
+    const href = findChartHref(alert) ?? PROBLEMS_HREF;
+    return { tone: "critical", text: titleOf(alert, locale), href };
+  });
+  return parts.filter(({ text }, at) => parts.findIndex((one) => one.text === text) === at);
 }
 
 /** Names a single room, as in "Lab is stuffy", and counts several, as in "2 rooms are stuffy". */

@@ -15,6 +15,7 @@ import { lazy } from "../parts/lazy.tsx";
 import { Menu } from "../parts/menu.tsx";
 import { WhosIn } from "../people/whos-in.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
+import { isCritical } from "../problems/room-look.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { countPeopleIn, Glance, knowsFreeRooms, PEOPLE_IN_HREF } from "./glance.tsx";
@@ -50,9 +51,11 @@ export function OfficeView({ office }: { office: LiveOffice }) {
   const isLarge = office.rooms.size > SMALL_OFFICE_ROOMS_MAX;
   // Where space is short, a count at the top leads to the people instead.
   const arePeopleFirst = !useIsPhone() && !isLarge;
+  // The first steps would push a critical alert off a small screen.
+  const hasFirstSteps = useShared(showsFirstSteps) && !problems.all.some(isCritical);
   return (
     <div class="office">
-      {useShared(showsFirstSteps) && <FirstSteps office={office} />}
+      {hasFirstSteps && <FirstSteps office={office} />}
       <PageTitle
         title={t("rooms")}
         summary={isSimulated && <span class="tag">{t("simulatedData")}</span>}

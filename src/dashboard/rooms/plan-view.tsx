@@ -9,7 +9,7 @@ import { usePolled } from "../connection/use-polled.ts";
 import type { Floor } from "../floors/floors.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
-import { canWait, lookOf } from "../problems/room-look.ts";
+import { canWait, isCritical, isSerious, lookOf } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { presenceText, stateClass } from "./presence.ts";
@@ -226,10 +226,12 @@ const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
 
 /** The kind of a room's worst problem, because a pin has space for only two words. */
 function troubleOf(room: RoomDocument, problems: ProblemList) {
+  if (problems.some(isCritical)) return "critical";
+
   const look = lookOf(room, problems);
   if (look !== "other") return look;
 
-  const urgent = problems.find((one) => !canWait(one));
+  const urgent = problems.find((one) => isSerious(one) && !canWait(one));
   if (urgent === undefined) return "battery";
 
   const { kind } = urgent.subject;
@@ -250,7 +252,8 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
       y: (event.clientY - box.top) / box.height,
     });
   };
-  const name = `pin ${trouble === undefined ? stateClass(room) : "trouble"}`;
+  const critical = trouble === "critical" ? " critical" : "";
+  const name = `pin ${trouble === undefined ? stateClass(room) : "trouble"}${critical}`;
   const text = (
     <>
       <span class="name">{roomName(room.room)}</span>

@@ -1,8 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { isOfType } from "#base/problems/fault";
-import { messageIn } from "#base/problems/rule-message";
 import { ROOM_KINDS } from "#base/readings/kind";
-import { findRuleAlerts } from "#office/alerts/shared/room-alerts";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { memo } from "../browser/memo.ts";
@@ -13,8 +11,15 @@ import { CardActuators, nextChangeText } from "../control/actuators.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
 import { Icon, isIcon } from "../parts/icon.tsx";
 import { Status, type Tone } from "../parts/layout.tsx";
-import { type ProblemList, titlesOf } from "../problems/reader-problems.ts";
-import { findDiscomfort, lookOf, withoutLook } from "../problems/room-look.ts";
+import { listRuleMessages, type ProblemList, titlesOf } from "../problems/reader-problems.ts";
+import {
+  findDiscomfort,
+  isCritical,
+  isSerious,
+  isSuggestion,
+  lookOf,
+  withoutLook,
+} from "../problems/room-look.ts";
 import { SEVERITY_LOOKS } from "../problems/severity-looks.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -53,7 +58,7 @@ const DISCOMFORT_TONES = { stuffy: "warning", warm: "warm", cold: "cold" } as co
 /** One room. It renders again only after a change, because an office may have 300 rooms. */
 export const RoomCard = memo(function Card(props: RoomRow) {
   const { room, place, problems, people, actuators = [], calendar, thermostat } = props;
-  const { t, settings } = useLocale();
+  const { t } = useLocale();
   const [main, ...others] = shownReadings(room, problems);
   const look = lookOf(room, problems);
   const isStale = look === "silent";
@@ -63,15 +68,13 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   const undo = useRecentUndo(target);
   const isPaused = thermostat !== undefined && targetC === undefined;
   const hasTarget = !isPaused && room.followed_targets.includes("temperature");
-  const advice = findRuleAlerts(problems, room.room)
-    .map(({ figures }) => messageIn(settings.language, String(figures.say)))
-    .join(" ");
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const isEmpty = Object.keys(room.readings).length + actuators.length + problems.length === 0;
   const stuffyAir = look === "stuffy" ? room.readings.co2 : undefined;
+  const critical = problems.some(isCritical) ? " critical" : "";
   const element = useShownRoom(room.room);
   return (
-    <li ref={element} class={`room${isStale ? " stale" : ""}${look ? " trouble" : ""}`}>
+    <li ref={element} class={`room${isStale ? " stale" : ""}${look ? " trouble" : ""}${critical}`}>
       <div class="card-head">
         <h3>
           <a href={roomHref(room.room)}>{roomName(room.room)}</a>
@@ -114,9 +117,9 @@ export const RoomCard = memo(function Card(props: RoomRow) {
           ))}
         </dl>
       )}
-      {(look !== undefined || advice !== "") && (
-        <p class="card-advice">
-          <RoomTrouble room={room} problems={problems} /> {advice}
+      {(look !== undefined || problems.length > 0) && (
+        <p class="card-alerts">
+          <RoomTrouble room={room} problems={problems} />
         </p>
       )}
       {isEmpty && <EmptyRoom room={room.room} />}
@@ -170,25 +173,45 @@ export function LimitColour({ kind, room, children }: LimitColourProps) {
   return <div class={`past-limit tone-${DISCOMFORT_TONES[discomfort]}`}>{children}</div>;
 }
 
-/** Says why a room needs attention. It names the first few reasons, and the alerts have all. */
+/** Shows a room's alerts, the worst first. The messages of rules are always shown in full. */
 export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
+  const locale = useLocale();
+  const [worst] = problems;
+  const serious = listRuleMessages(problems.filter(isSerious), locale).join(" ");
+  const suggested = listRuleMessages(problems.filter(isSuggestion), locale).join(" ");
+  return (
+    <>
+      {worst && serious && (
+        <span class={`room-trouble is-${worst.severity}`}>
+          <Icon name={SEVERITY_LOOKS[worst.severity].icon} /> {serious}{" "}
+        </span>
+      )}
+      <OtherTrouble room={room} problems={problems.filter((one) => !isOfType(one, "rule"))} />
+      {suggested && <span class="suggestion"> {suggested}</span>}
+    </>
+  );
+}
+
+/** Names the first few reasons that no rule has found. The Alerts page has all of them. */
+function OtherTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
   const locale = useLocale();
   const { t } = locale;
   const [worst] = problems;
   if (worst === undefined && room.out_of_range.length === 0) return null;
 
-  const icon = worst ? SEVERITY_LOOKS[worst.severity].icon : "notice";
-  const isSilent = lookOf(room, problems) === "silent";
+  const icon = SEVERITY_LOOKS[worst?.severity ?? "info"].icon;
+  const look = lookOf(room, problems);
+  const isSilent = look === "silent";
   const stale = isSilent ? undefined : problems.find((one) => isOfType(one, "reading-stale"));
   const [first, ...more] = titlesOf(withoutLook(problems), locale);
   const reasons = [
-    ...room.out_of_range.map((look) => t(`roomLooks.${look}`)),
+    ...room.out_of_range.map((discomfort) => t(`roomLooks.${discomfort}`)),
     stale && t("roomList.staleReading", { device: stale.figures.device }),
     first,
     more.length > 0 && t("moreProblems", { number: more.length }),
   ].filter(Boolean);
   return (
-    <span class="room-trouble">
+    <span class={`room-trouble ${look ? "is-warning" : "is-info"}`}>
       <Icon name={icon} /> {isSilent && <SilentFor room={room} />}
       {isSilent && reasons.length > 0 && " · "}
       {reasons.join(" · ")}

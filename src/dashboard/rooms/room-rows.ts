@@ -8,7 +8,7 @@ import { actuatorsIn } from "../control/actuators.tsx";
 import type { Floor } from "../floors/floors.tsx";
 import { peopleByRoom } from "../people/whos-in.tsx";
 import type { ProblemList, ReaderProblems } from "../problems/reader-problems.ts";
-import { canWait } from "../problems/room-look.ts";
+import { canWait, isCritical, isSerious } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 
 /** The content of a room's card or row. Each field keeps its identity until it changes. */
@@ -47,9 +47,11 @@ export function roomRows(
 }
 
 function urgencyOf({ room, problems }: RoomRow): number {
+  const serious = problems.filter(isSerious);
+  if (serious.some(isCritical)) return 3;
   if (room.out_of_range.length > 0) return 2;
-  if (problems.length === 0) return 0;
-  return problems.every(canWait) ? 1 : 2;
+  if (serious.length === 0) return 0;
+  return serious.every(canWait) ? 1 : 2;
 }
 
 export function needsAttention(row: RoomRow): boolean {

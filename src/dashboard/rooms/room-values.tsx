@@ -1,9 +1,7 @@
-import { messageIn } from "#base/problems/rule-message";
-import { findRuleAlerts } from "#office/alerts/shared/room-alerts";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { Icon, isIcon } from "../parts/icon.tsx";
-import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
-import { findDiscomfort } from "../problems/room-look.ts";
+import { listRuleMessages, type ProblemList, useProblems } from "../problems/reader-problems.ts";
+import { findDiscomfort, isSuggestion } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { shownReadings } from "./room-card.tsx";
@@ -28,11 +26,10 @@ interface Props {
 
 /** The present values of a room. Each one is a button that shows its chart. */
 export function RoomValues({ room, chosen, choose }: Props) {
-  const { settings, t } = useLocale();
+  const locale = useLocale();
+  const { t } = locale;
   const problems = useProblems().inRoom(room.room);
-  const advice = findRuleAlerts(problems, room.room).map(({ figures }) =>
-    messageIn(settings.language, String(figures.say)),
-  );
+  const suggested = listRuleMessages(problems.filter(isSuggestion), locale).join(" ");
   return (
     <section class="room-values" aria-label={roomName(room.room)}>
       {chartedReadings(room, problems).map((one) => (
@@ -47,7 +44,7 @@ export function RoomValues({ room, chosen, choose }: Props) {
         </button>
       ))}
       {Object.keys(room.readings).length === 0 && <p class="note">{t("noReadings")}</p>}
-      {advice.length > 0 && <p class="advice">{advice.join(" ")}</p>}
+      {suggested && <p class="suggestion">{suggested}</p>}
     </section>
   );
 }

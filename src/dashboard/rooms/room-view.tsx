@@ -13,7 +13,7 @@ import { Menu, MenuItem } from "../parts/menu.tsx";
 import { peopleByRoom } from "../people/whos-in.tsx";
 import { ProblemPanel } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { withoutLook } from "../problems/room-look.ts";
+import { isSuggestion, withoutLook } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Target, TargetActions } from "../thermostats/target.tsx";
@@ -80,7 +80,7 @@ function RoomPage({ office, document }: Props) {
         </Menu>
       </PageTitle>
       {editing.panel}
-      <ProblemPanel problems={withoutLook(problems)} />
+      <ProblemPanel problems={withoutLook(problems).filter((one) => !isSuggestion(one))} />
       <div class={thermostat || hasTarget || calendar ? "room-page with-side" : "room-page"}>
         <div class="room-main">
           <RoomValues room={document} chosen={charted.kind} choose={choose} />

@@ -12,8 +12,8 @@ import { type Floor, floorsOf } from "../floors/floors.tsx";
 import { Sparkline } from "../history/sparkline.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { peopleIn, unknownPeopleNames, unknownPeopleText } from "../people/whos-in.tsx";
-import { titlesOf, useProblems } from "../problems/reader-problems.ts";
-import { lookOf, withoutLook } from "../problems/room-look.ts";
+import { listRuleMessages, titlesOf, useProblems } from "../problems/reader-problems.ts";
+import { isCritical, isSerious, isSuggestion, lookOf, withoutLook } from "../problems/room-look.ts";
 import { BookingLine, NoShowNote } from "../rooms/bookings.tsx";
 import { Glance } from "../rooms/glance.tsx";
 import { bookedUntil, presenceText, stateClass } from "../rooms/presence.ts";
@@ -36,6 +36,8 @@ const SIZE_MIN = 0.6;
 /** This many letters fit into a tile at full size. */
 const NAME_LENGTH = 10.8;
 const STATE_LENGTH = 15;
+const ALERT_LENGTH = 36;
+const SUGGESTION_LENGTH = 25;
 /** All names up to this length have the same size. Longer ones don't shrink the others. */
 const EVEN_NAME_LENGTH_MAX = 14;
 /** The best shape of a tile: width by height. */
@@ -69,14 +71,14 @@ export function WallView({ office, connection }: ScreenProps) {
   const pageHost = new URL(lastingUrl(location.origin, office.self)).host;
   const tiles = isPaged ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
-  const isNight = useNight(rooms);
   const here = FLOOR === null ? office : limitedTo(office, rooms);
   const problems = useProblems().all.filter(
-    ({ room }) => FLOOR === null || room === "" || here.rooms.has(room),
+    (one) => FLOOR === null || one.room === "" || here.rooms.has(one.room) || isCritical(one),
   );
+  const isDimmed = useNight(rooms) && !problems.some(isCritical);
   useUnattended(connection);
   return (
-    <main class={`wall${isNight ? " night" : ""}`}>
+    <main class={`wall${isDimmed ? " night" : ""}`}>
       <div class="wall-top">
         {FLOOR !== null && <h1>{floor?.title ?? t("noRoomsOn", { floor: FLOOR })}</h1>}
         <Glance office={here} problems={problems} counts="text" />
@@ -143,26 +145,23 @@ interface TileProps {
 }
 
 function WallTile({ room, office, longestName }: TileProps) {
-  const { format } = useLocale();
-  const t = useTexts("common");
-  const calendar = office.bookings.get(room.room);
+  const locale = useLocale();
   const thermostat = office.thermostats.get(room.room);
   const name = roomName(room.room);
   const nameLength = Math.max(name.length, Math.min(longestName, EVEN_NAME_LENGTH_MAX));
-  const presence = presenceText(room, t);
   const problems = useProblems().inRoom(room.room);
   const [main] = shownReadings(room, problems);
-  const [problem] = titlesOf(withoutLook(problems), useLocale());
+  const [problem] = titlesOf(withoutLook(problems).filter(isSerious), locale);
   const look = lookOf(room, problems);
   const isStale = look === "silent";
-  const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
-  const until = !isStale && room.state === "booked" && calendar && bookedUntil(calendar);
-  const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");
-  const separator = state !== "" && air !== "" ? " · " : "";
+  const critical = problems.some(isCritical) ? " critical" : "";
   const trouble = look && !isStale ? " trouble" : "";
   const element = useShownRoom(room.room);
   return (
-    <li ref={element} class={`wall-tile ${isStale ? "stale" : stateClass(room)}${trouble}`}>
+    <li
+      ref={element}
+      class={`wall-tile ${isStale ? "stale" : stateClass(room)}${trouble}${critical}`}
+    >
       <h2>
         <a href={roomHref(room.room)} style={fitted(nameLength, NAME_LENGTH)}>
           {name}
@@ -175,6 +174,44 @@ function WallTile({ room, office, longestName }: TileProps) {
       )}
       {main !== undefined && <MainReading {...main} />}
       {thermostat && <ThermostatBadge thermostat={thermostat} />}
+      <TileState room={room} office={office} />
+      {main?.kind === "temperature" && (
+        <Sparkline
+          room={room.room}
+          kind="temperature"
+          current={currentTemperature(main.reading)}
+          target={appliedTarget(room, thermostat)}
+        />
+      )}
+    </li>
+  );
+}
+
+/** The lines below a tile's value. A rule's warning or critical alert needs all of that space. */
+function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
+  const locale = useLocale();
+  const { t, format } = locale;
+  const problems = useProblems().inRoom(room.room);
+  const [alert] = listRuleMessages(problems.filter(isSerious), locale);
+  if (alert !== undefined) {
+    return (
+      <p class="wall-alert">
+        <span style={fitted(alert.length, ALERT_LENGTH)}>{alert}</span>
+      </p>
+    );
+  }
+
+  const [suggestion] = listRuleMessages(problems.filter(isSuggestion), locale);
+  const calendar = office.bookings.get(room.room);
+  const presence = presenceText(room, t);
+  const look = lookOf(room, problems);
+  const isStale = look === "silent";
+  const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
+  const until = !isStale && room.state === "booked" && calendar && bookedUntil(calendar);
+  const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");
+  const separator = state !== "" && air !== "" ? " · " : "";
+  return (
+    <>
       <p class="wall-state">
         {isStale ? (
           <SilentFor room={room} />
@@ -187,15 +224,12 @@ function WallTile({ room, office, longestName }: TileProps) {
       </p>
       {calendar && !until && <BookingLine room={room} calendar={calendar} />}
       {until && <NoShowNote room={room} />}
-      {main?.kind === "temperature" && (
-        <Sparkline
-          room={room.room}
-          kind="temperature"
-          current={currentTemperature(main.reading)}
-          target={appliedTarget(room, thermostat)}
-        />
+      {suggestion && (
+        <p class="suggestion">
+          <span style={fitted(suggestion.length, SUGGESTION_LENGTH)}>{suggestion}</span>
+        </p>
       )}
-    </li>
+    </>
   );
 }
 

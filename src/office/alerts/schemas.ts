@@ -2,8 +2,7 @@ import * as v from "valibot";
 import { durationText } from "#base/settings/schema-values";
 import { described, optionalField, time } from "#feature/fields";
 import { problemSchema } from "#feature/problem-schema";
-
-const NOTE_LENGTH_MAX = 200;
+import { NOTE_LENGTH_MAX } from "./shared/silence-note.ts";
 
 export const silenceNote = v.pipe(
   v.string("The note must be a string."),

@@ -38,7 +38,7 @@ const UNTRANSLATED = [
 const GIVEN = [
   ...ALL_NAMES,
   ...["climate (", "humidity (", "motion ("],
-  ...["HW", "MM", "AF", "Too warm", "It is much warmer than you wanted."],
+  ...["HW", "MM", "AF", "Too warm", "It is much warmer than you wanted"],
   ...["Braga", "Evora", "Kitchen", "Lisbon", "Porto", "Cupboard", "kitchen-pi"],
   ...["Calendar offline", "Sensor offline", "Only calendar", "Only motion"],
   ...["Design review", LONG_TITLE],

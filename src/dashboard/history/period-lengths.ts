@@ -1,0 +1,8 @@
+/** The periods that a chart can show, shortest first, each with its usual step. */
+export const PERIODS = {
+  hour: { spanS: 3_600, stepS: 60 },
+  day: { spanS: 86_400, stepS: 600 },
+  week: { spanS: 7 * 86_400, stepS: 3_600 },
+  month: { spanS: 30 * 86_400, stepS: 14_400 },
+  year: { spanS: 365 * 86_400, stepS: 86_400 },
+} as const;

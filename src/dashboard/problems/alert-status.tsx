@@ -1,0 +1,67 @@
+import { useState } from "preact/hooks";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import { may, useUser } from "../connection/user.ts";
+import { toggleCounting } from "../devices/counting.tsx";
+import { Form, useDocument } from "../forms/forms.tsx";
+import { SmallButton } from "../parts/controls.tsx";
+import { Dialog } from "../parts/dialog.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { roomName } from "../texts/format.ts";
+import { useLocale, useTexts } from "../texts/locale.ts";
+import { ChartLink } from "./alert-parts.tsx";
+import { findSensor, type SensorChannel } from "./chart-link.ts";
+import type { ProblemList } from "./reader-problems.ts";
+import { SilenceButton } from "./silences.tsx";
+
+/** Shows the start, the silence and the actions of an alert. A group shows its earliest times. */
+export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
+  const { t, format } = useLocale();
+  const isAdministrator = may(useUser(), "administer");
+  const [start] = alerts.map((one) => one.started_at).sort();
+  const [until] = alerts.flatMap((one) => one.silenced_until ?? []).sort();
+  const only = alerts.length === 1 ? alerts[0] : undefined;
+  const thermometer = only?.figures.kind === "temperature" && findSensor(only);
+
+  return (
+    <div class="alert-status">
+      {start && <time dateTime={start}>{t("alerts.since", { time: format.dateTime(start) })}</time>}
+      {until && (
+        <b>
+          <Icon name="silenced" /> {t("silences.mark", { time: format.dateTime(until) })}
+        </b>
+      )}
+      {only && <ChartLink alert={only} />}
+      {isAdministrator && !until && <SilenceButton alerts={alerts} />}
+      {isAdministrator && thermometer && <StopCounting {...thermometer} />}
+    </div>
+  );
+}
+
+/** Offers to rule out a thermometer that is outdoors or in a fridge, while it still counts. */
+function StopCounting({ device, channel }: SensorChannel) {
+  const t = useTexts("devices");
+  const [isOpen, setOpen] = useState(false);
+  const readings = useDocument<ReadingDocument[]>(`/v1/readings?device=${device}`) ?? [];
+  const reading = readings.find((one) => one.channel === channel);
+  if (!reading?.counts_for_room) return null;
+
+  const room = roomName(reading.room);
+  const channels = readings.map((one) => one.channel);
+  const close = () => setOpen(false);
+  return (
+    <>
+      <SmallButton onClick={() => setOpen(true)}>{t("counting.offer")}</SmallButton>
+      {isOpen && (
+        <Dialog title={t("counting.question", { room })} close={close}>
+          <Form
+            button={t("counting.no")}
+            submit={() => toggleCounting(reading, channels)}
+            cancel={close}
+          >
+            <p>{t("counting.offerHelp")}</p>
+          </Form>
+        </Dialog>
+      )}
+    </>
+  );
+}

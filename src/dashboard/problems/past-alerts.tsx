@@ -1,0 +1,98 @@
+import { useEffect } from "preact/hooks";
+import { SEVERITIES } from "#base/problems/order";
+import { SECOND_MS } from "#base/time/time";
+import type { ResolvedAlertDocument } from "#office/alerts/schemas";
+import { usePolled } from "../connection/use-polled.ts";
+import { may, useUser } from "../connection/user.ts";
+import type { Column } from "../table/columns.ts";
+import { DataTable } from "../table/data-table.tsx";
+import { roomName } from "../texts/format.ts";
+import { useLocale } from "../texts/locale.ts";
+import { ChartLink, SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
+import { titleOf, useProblems } from "./reader-problems.ts";
+import { SilenceButton } from "./silences.tsx";
+
+const REFRESH_MS = 10_000;
+
+/** The history of resolved warnings and critical alerts, newest first. */
+export function PastAlerts() {
+  const locale = useLocale();
+  const { t, format } = locale;
+  const [alerts, refresh] = usePolled<ResolvedAlertDocument[] | undefined>(
+    "/v1/resolved-alerts",
+    REFRESH_MS,
+    undefined,
+  );
+  // An alert that leaves the current list should appear here without waiting for the next poll.
+  const currentCount = useProblems().all.length;
+  useEffect(() => void (alerts && refresh()), [currentCount]);
+  if (alerts === undefined) return null;
+
+  const columns: readonly Column<ResolvedAlertDocument>[] = [
+    { key: "alert", title: t("alerts.alert"), cell: (alert) => <Summary alert={alert} /> },
+    {
+      key: "start",
+      title: t("pastAlerts.started"),
+      cell: ({ started_at }) => format.dateTime(started_at),
+      sortValue: ({ started_at }) => Date.parse(started_at),
+      onPhone: "labelled",
+    },
+    {
+      key: "end",
+      title: t("pastAlerts.resolved"),
+      cell: (alert) =>
+        `${format.dateTime(alert.resolved_at)} (${format.age(measureSeconds(alert))})`,
+      sortValue: ({ resolved_at }) => Date.parse(resolved_at),
+      onPhone: "labelled",
+    },
+    {
+      key: "severity",
+      title: t("alerts.severity"),
+      cell: ({ severity }) => (
+        <span class={`severity is-${severity}`}>{t(`alerts.severities.${severity}`)}</span>
+      ),
+      sortValue: ({ severity }) => SEVERITIES.indexOf(severity),
+    },
+  ];
+  return (
+    <section class="alert-section" aria-labelledby="past-alerts-title">
+      <h3 id="past-alerts-title">{t("pastAlerts.title")}</h3>
+      <p class="note">{t("pastAlerts.help")}</p>
+      <DataTable
+        label={t("pastAlerts.title")}
+        rows={alerts}
+        keyOf={({ episode }) => episode}
+        columns={columns}
+        queryPrefix="past."
+        searchText={(one) =>
+          `${titleOf(one, locale)} ${roomName(one.room)} ${sentenceOf(one, locale)}`
+        }
+        searchLabel={t("pastAlerts.filter")}
+        empty={<p>{t("pastAlerts.none")}</p>}
+      />
+    </section>
+  );
+}
+
+/** A past alert can be silenced too, because a brief one may be over before anybody sees it. */
+function Summary({ alert }: { readonly alert: ResolvedAlertDocument }) {
+  const locale = useLocale();
+  const isAdministrator = may(useUser(), "administer");
+  return (
+    <div class="alert-name">
+      <SeverityIcon severity={alert.severity} />
+      <div>
+        {titleOf(alert, locale)}
+        <p class="alert-sentence">{withUnbrokenUnits(sentenceOf(alert, locale))}</p>
+        <div class="alert-status">
+          <ChartLink alert={alert} />
+          {isAdministrator && <SilenceButton alerts={[alert]} />}
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function measureSeconds({ started_at, resolved_at }: ResolvedAlertDocument): number {
+  return (Date.parse(resolved_at) - Date.parse(started_at)) / SECOND_MS;
+}
