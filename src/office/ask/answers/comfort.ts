@@ -5,6 +5,7 @@ import type { ReadingView } from "../../rooms/views.ts";
 import { discomfortOf, sideOf } from "../../thermostats/comfort.ts";
 import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
+import { isInDanger } from "./alerts.ts";
 import type { Phrasing } from "./phrasing.ts";
 
 type RoomValue = Pick<ReadingView, "room" | "kind" | "value">;
@@ -26,6 +27,8 @@ export function isSo(view: AskView, reading: RoomValue, is: Side | "fine", limit
 
 /** Whether a value is no problem only because its room is unused, outside working hours. */
 export function isUnrated(view: AskView, { room, kind, value }: RoomValue): boolean {
+  if (isInDanger(view, room)) return false;
+
   const comfort = view.comfortIn(room);
   return discomfortOf(comfort.limits, kind, Number(value)) !== undefined && !comfort.applies;
 }

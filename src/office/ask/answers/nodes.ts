@@ -1,18 +1,8 @@
-import { textsIn } from "#base/language/translate";
 import { isOfType } from "#base/problems/fault";
-import type { Problem } from "#base/problems/problem";
-import { problemSentence, withoutFullStop } from "#base/problems/sentence";
 import { isWithin, type Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import {
-  type Answering,
-  type AnswerLine,
-  capitalized,
-  firstLines,
-  LINES_MAX,
-  type Lines,
-  type Phrasing,
-} from "./phrasing.ts";
+import { offlineLine, problemLines } from "./alerts.ts";
+import { type Answering, LINES_MAX, type Lines, type Phrasing } from "./phrasing.ts";
 import { kindInRoom, noSensor, readingOf, roomsOf } from "./readings.ts";
 
 /** Names the problems of the office or of some rooms, then the Pis and sensors that work. */
@@ -25,7 +15,12 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
     return [noSensor(view, phrasing, where.scope === "rooms" ? asked : [], kind)];
   }
 
-  const problems = view.problems.filter(({ room }) => isWithin(where, room));
+  const alerts = view.problems.filter(({ room }) => isWithin(where, room));
+  // A suggestion such as "Open a window" is no failure, so it comes last.
+  const suggested = alerts.filter((one) => one.severity === "info" && isOfType(one, "rule"));
+  const suggestions = problemLines(view, phrasing, suggested);
+  const problems = alerts.filter((one) => !suggested.includes(one));
+
   const nodes = view.nodes.filter(({ room }) => isWithin(where, room));
   // A Pi that was just lost is no problem yet, so it is named without advice.
   const justOffline = nodes.filter(
@@ -36,7 +31,7 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
     ...justOffline.slice(0, LINES_MAX).map((pi) => offlineLine(phrasing, pi)),
   ];
   const online = nodes.filter(({ state }) => state === "online");
-  if (online.length === 0) return troubles;
+  if (online.length === 0) return [...troubles, ...suggestions];
 
   const slots = { count: String(online.length), node: online[0]?.name ?? "" };
   const several = online.length < nodes.length ? "nodesOthers" : "nodesOnline";
@@ -48,7 +43,11 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   ];
   const [only, ...others] = online;
   const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
-  return [...troubles, { text: fine.join(" "), sources: online.map(({ id }) => id), ...age }];
+  return [
+    ...troubles,
+    { text: fine.join(" "), sources: online.map(({ id }) => id), ...age },
+    ...suggestions,
+  ];
 };
 
 /** The problems of batteries, then the voltages that sensors measure. */
@@ -62,42 +61,4 @@ function batteryLines(view: AskView, phrasing: Phrasing, where: Where): Lines {
     ...measured.slice(0, LINES_MAX).map((room) => kindInRoom(view, phrasing, room, "voltage")),
   ];
   return lines.length > 0 ? lines : [{ text: phrasing.text("batteriesFine") }];
-}
-
-function offlineLine(
-  phrasing: Phrasing,
-  { id, name, ageMs }: AskView["nodes"][number],
-): AnswerLine {
-  const text = phrasing.text("nodeSilent", { node: name, span: phrasing.span(ageMs) });
-  return { text, ageMs, sources: [id] };
-}
-
-function problemLines(view: AskView, phrasing: Phrasing, problems: readonly Problem[]): Lines {
-  return firstLines(
-    phrasing,
-    problems.map((one) => problemLine(view, phrasing, one)),
-  );
-}
-
-function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): AnswerLine {
-  const { subject, room } = problem;
-  const degrees = (degC: number) => phrasing.value("temperature", degC);
-  const language = phrasing.language.name;
-  const sentence = problemSentence(problem, language, { formats: phrasing.formats, degrees });
-  const detail = withoutFullStop(sentence);
-  if (subject.kind === "office") return { text: `${capitalized(detail)}.` };
-
-  const pi = view.nodes.find(({ id }) => subject.kind === "pi" && id === subject.id);
-  if (pi !== undefined && pi.state !== "online") {
-    const offline = offlineLine(phrasing, pi);
-    // The line already says that the Pi is offline, so only the advice is added.
-    const advice = isOfType(problem, "pi-offline")
-      ? textsIn(language, "problems")("checkOfflinePi")
-      : `${capitalized(detail)}.`;
-    return { ...offline, text: `${offline.text} ${advice}` };
-  }
-
-  const node =
-    subject.kind === "device" ? `${subject.name} (${phrasing.room(room)})` : subject.name;
-  return { text: phrasing.text("nodeProblem", { node, detail }), sources: pi ? [pi.id] : [] };
 }

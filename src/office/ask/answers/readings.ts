@@ -5,9 +5,17 @@ import type { NodeView } from "../../nodes/nodes.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
 import type { Of, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
+import { findDangers, isInDanger, problemLines } from "./alerts.ts";
 import { isSo, isUnrated, ratingOf } from "./comfort.ts";
 import type { Answering, Lines } from "./phrasing.ts";
-import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
+import {
+  type AnswerLine,
+  firstLines,
+  LINES_MAX,
+  notAll,
+  type Phrasing,
+  qualityText,
+} from "./phrasing.ts";
 
 type YesOrNo = Of<"reading"> & { readonly is: Side | "fine" };
 
@@ -19,6 +27,27 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
       withAlerts(view, phrasing, room, answerInRoom(view, phrasing, room, asked)),
     );
   }
+
+  const isJudged = is !== undefined || isRated;
+  const dangers = findDangers(view).filter(({ figures }) => isJudged || figures.kind === kind);
+  // An answer such as "No room is hot" would contradict the alert, so it gives the values instead.
+  const isContradicted =
+    dangers.some(({ figures }) => figures.kind === kind) &&
+    freshReadings(view, kind).every((reading) => isReassuring(view, reading, asked));
+  return [
+    ...problemLines(view, phrasing, dangers),
+    ...answerInOffice(view, phrasing, isContradicted ? { ...asked, is: undefined } : asked),
+  ];
+};
+
+/** Whether a reading means yes to "is it fine", or no to a question such as "is it hot". */
+function isReassuring(view: AskView, reading: RoomReadingView, { is, limit }: Of<"reading">) {
+  return is !== undefined && isSo(view, reading, is, limit) === (is === "fine");
+}
+
+/** Answers a question about one kind in all rooms. */
+function answerInOffice(view: AskView, phrasing: Phrasing, asked: Of<"reading">): Lines {
+  const { kind, is, isRated } = asked;
   const fresh = freshReadings(view, kind);
   if (fresh.length === 0) return noReadings(view, phrasing, kind);
   const hasAnswer = is !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
@@ -44,6 +73,10 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
       isRated ? rated(view, phrasing, one) : kindInRoom(view, phrasing, one.room, kind),
     );
   }
+  if (kind === "leak") {
+    const wetFirst = sorted(fresh, "above").map((one) => valueLine(phrasing, one));
+    return firstLines(phrasing, wetFirst);
+  }
   const low = sorted(fresh, "below")[0];
   const high = sorted(fresh, "above")[0];
   if (low === undefined || high === undefined) return [];
@@ -54,7 +87,7 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
     highRoom: phrasing.room(high.room),
   };
   return [lineOf(phrasing.text("range", slots), fresh)];
-};
+}
 
 /** Answers a question about one kind in one room. */
 function answerInRoom(view: AskView, phrasing: Phrasing, room: string, asked: Of<"reading">) {
@@ -69,6 +102,7 @@ function answerInRoom(view: AskView, phrasing: Phrasing, room: string, asked: Of
   if (hasNoYes && limit === undefined) return rated(view, phrasing, reading);
   // A door is neither fine nor bad.
   if (is === "fine" && KINDS[kind].comfort === undefined) return line;
+  if (isInDanger(view, room) && isReassuring(view, reading, asked)) return line;
   return {
     ...line,
     text: `${phrasing.text(isSo(view, reading, is, limit) ? "yes" : "no")} ${line.text}`,
@@ -93,6 +127,7 @@ function rated(view: AskView, phrasing: Phrasing, reading: RoomReadingView): Ans
   const { kind, room } = reading;
   if (KINDS[kind].comfort === undefined) return valueLine(phrasing, reading);
   if (isUnrated(view, reading)) return unratedLine(phrasing, [reading]);
+  if (isInDanger(view, room) && isSo(view, reading, "fine")) return valueLine(phrasing, reading);
   const good = kind === "co2" ? phrasing.quality(kind, "below", "qualities") : undefined;
   const rating =
     ratingOf(view, phrasing, reading) ??
@@ -195,7 +230,9 @@ export const answerRoom: Answering<"room"> = (
   phrasing,
   { where, kinds, isRated = false },
 ) => {
-  const rooms = roomsOf(view, where);
+  // The list may be cut short, so the rooms that are in danger come first.
+  const endangered = roomsOf(view, where).filter((room) => isInDanger(view, room));
+  const rooms = [...new Set([...endangered, ...roomsOf(view, where)])];
   const lines = rooms.slice(0, LINES_MAX).flatMap((room): AnswerLine[] => {
     const { readings = [] } = view.rooms.find((one) => one.room === room) ?? {};
     const fresh = (kinds ?? ROOM_KINDS).flatMap((kind) =>
@@ -210,7 +247,8 @@ export const answerRoom: Answering<"room"> = (
       const fine = fresh.some((one) => isUnrated(view, one)) ? "roomUnrated" : "roomFine";
       // No yes or no, because the question may as well be "lab status" or "is that normal".
       const rating = phrasing.text(bad.length === 0 ? fine : "roomNotFine", { qualities });
-      const text = isRated ? `${values} ${rating}` : values;
+      const hasRating = isRated && (bad.length > 0 || !endangered.includes(room));
+      const text = hasRating ? `${values} ${rating}` : values;
       const missing = (kinds ?? []).filter((kind) => !fresh.some((one) => one.kind === kind));
       const why = where.scope === "rooms" ? missing : [];
       return [
@@ -218,9 +256,11 @@ export const answerRoom: Answering<"room"> = (
         ...why.map((kind) => kindInRoom(view, phrasing, room, kind)),
       ];
     }
-    if (old !== undefined) return [kindInRoom(view, phrasing, room, old.kind)];
     const text = phrasing.noData("noReadings", { room: phrasing.room(room) });
-    return [offlineRoom(view, phrasing, room) ?? { text }];
+    const reason = old
+      ? kindInRoom(view, phrasing, room, old.kind)
+      : offlineRoom(view, phrasing, room);
+    return [withAlerts(view, phrasing, room, reason ?? { text })];
   });
   return [...lines, ...notAll(phrasing, rooms, LINES_MAX)];
 };
