@@ -19,6 +19,9 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
     inFile(() => import("./commands/office/status.ts"), {
       status: "show the status of every Pi, and any problems",
     }),
+    inFile(() => import("./commands/office/alerts.ts"), {
+      alerts: "list current and past alerts, or silence an alert",
+    }),
     inFile(() => import("./commands/office/rooms.ts"), {
       rooms: "list rooms with their latest readings, or edit a room",
     }),

@@ -21,7 +21,8 @@ export function problemList(
     return problem.severity === "info" ? text : { text, tone: "bad" };
   });
   const left = problems.length - lines.length;
-  return left === 0 ? lines : [...lines, `... and ${left} more. To list them all, add --json.`];
+  if (left === 0) return lines;
+  return [...lines, `... and ${left} more. To list them all, run "watercooler alerts".`];
 }
 
 /** For example "Heater in lab: The battery is low (3%). Replace it soon." */

@@ -7,7 +7,7 @@ import { createProgram } from "#cli/program";
 /** Option names, variables and keys of the configuration may have these words. */
 const FORBIDDEN =
   /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|owners?|invit\w+|(?<!share )links?)\b(?!\.\w)/i;
-const COMMANDS_MAX = 27;
+const COMMANDS_MAX = 28;
 
 const program = await createProgram({ version: "1.0.0" } as CliDeps, () => {});
 

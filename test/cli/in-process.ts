@@ -1,7 +1,10 @@
+import type { TestContext } from "node:test";
 import type { CliDeps } from "#cli/deps";
 import { AS_WRITTEN } from "#cli/hints";
 import { runCli } from "#cli/program";
+import { ADMIN_TOKEN, serve } from "../support/api-harness.ts";
 import type { Ended } from "../support/cli-harness.ts";
+import type { MemoryPi } from "../support/memory-office.ts";
 
 /** Runs a command in this process, which is much quicker than starting one. It gets no input. */
 export async function runInProcess(
@@ -25,4 +28,11 @@ export async function runInProcess(
   };
   const code = await runCli(words, deps as CliDeps);
   return { ...printed, code, signal: null };
+}
+
+/** Serves a Pi's API, and returns a function that runs commands on it as an administrator. */
+export async function connectCommands(context: TestContext, pi: MemoryPi) {
+  const { port } = await serve(context, { pi });
+  const env = { WATERCOOLER_NODE: `127.0.0.1:${port}`, WATERCOOLER_TOKEN: ADMIN_TOKEN };
+  return (...words: string[]) => runInProcess(words, env);
 }

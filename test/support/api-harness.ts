@@ -38,7 +38,7 @@ export async function kitchenPi(context: TestContext): Promise<MemoryPi> {
 }
 
 const ADMIN_TOKEN_ID = "ad".repeat(8);
-const ADMIN_TOKEN = `wct_${ADMIN_TOKEN_ID}_${"0".repeat(40)}`;
+export const ADMIN_TOKEN = `wct_${ADMIN_TOKEN_ID}_${"0".repeat(40)}`;
 
 /** The header with the admin token "Tests", which a served Pi stores when it is first sent. */
 export const AS_ADMINISTRATOR = { authorization: `Bearer ${ADMIN_TOKEN}` };

@@ -13,12 +13,13 @@ import {
 } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
 import { SECOND_MS } from "#base/time/time";
-import { terminalFormats } from "#cli/format";
+import { localTime, terminalFormats } from "#cli/format";
 import { problemList } from "#cli/problem-line";
 import type { Feature } from "#feature/feature";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { problemTitle } from "#office/alerts/shared/title";
 import type { AnswerDocument } from "#office/ask/schemas";
+import { connectCommands } from "../../cli/in-process.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
 const ALL = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];
@@ -127,15 +128,37 @@ test("each type has one start time on all Pis, can be silenced, and enters the h
   const silenced = (await readEverywhere("/v1/alerts")).filter((one) => one.silenced_until);
   assert.equal(silenced.length, alerts.length);
 
+  const run = await connectCommands(context, pi);
+  const assertPrinted = async (words: string[], expected: readonly AlertDocument[]) => {
+    assert.deepEqual(JSON.parse((await run(...words, "--json")).stdout), expected);
+
+    const entries = (await run(...words)).stdout.split("\n\n");
+    assert.equal(entries.length, expected.length);
+    for (const [at, alert] of expected.entries()) {
+      const parts = [
+        alert.id,
+        alert.severity.toUpperCase(),
+        localTime(alert.started_at),
+        problemSentence(alert, "en", TERMINAL),
+        ...(alert.silenced_until ? [`silenced until ${localTime(alert.silenced_until)}`] : []),
+      ];
+      for (const part of parts) assert.ok(entries[at]?.includes(part), `${part} in ${entries[at]}`);
+    }
+  };
+  await assertPrinted(["alerts"], silenced);
+
   await office.run(60 * SECOND_MS);
   assert.deepEqual(await readEverywhere("/v1/alerts"), alerts);
 
   present = [];
   pi.measure(0, { kind: "leak" });
   await office.run(60 * SECOND_MS);
+  const history = await readEverywhere("/v1/resolved-alerts");
+  await assertPrinted(["alerts", "history", "--limit", "500"], history);
+
   const summarise = ({ id, started_at }: AlertDocument) => `${id} ${started_at}`;
   assert.deepEqual(
-    (await readEverywhere("/v1/resolved-alerts")).map(summarise).sort(),
+    history.map(summarise).sort(),
     alerts
       .filter(({ severity }) => severity !== "info")
       .map(summarise)

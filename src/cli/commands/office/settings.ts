@@ -165,7 +165,8 @@ function describe({ values, refused, is_complete }: SettingsDocument): string {
   const lines = [yamlOf(values).trimEnd()];
   if (!is_complete)
     lines.push(
-      "# The chat, mqtt, notifications and influx settings are only shown to administrators.",
+      "# The chat, mqtt, notifications, heartbeat and influx settings are only shown to " +
+        "administrators.",
     );
   for (const { key, reason } of refused) {
     lines.push(

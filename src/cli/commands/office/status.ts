@@ -13,7 +13,7 @@ import { type SelfDocument, selfSchema } from "#office/status/schemas";
 import { type MemberDocument, memberSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
-import { ago, bytes, quantity } from "../../format.ts";
+import { ago, bytes, quantity, section } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { missingChores, problemList } from "../../problem-line.ts";
 import { roomNames } from "../../room-names.ts";
@@ -51,9 +51,12 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
   });
   const hint = missingChores(access);
   const local = access?.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
+  const failures = problems.filter(({ severity }) => severity !== "info").map(titled);
+  const others = problems.filter(({ severity }) => severity === "info").map(titled);
   const parts = [
     headline(titled(self), nodes) + integrations.map(integrationLine).join(""),
-    needsAttention(problemList(problems.map(titled), self.temperature_unit, local), cli),
+    listUnder("Needs attention:", problemList(failures, self.temperature_unit, local), cli),
+    listUnder("For your information:", problemList(others, self.temperature_unit, local), cli),
     nodeTable(self, nodes.map(titled), cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
     verbose && mesh.connections.length > 0 ? connectionTable(mesh, nodes, cli) : "",
     verbose ? technicalities(self, mesh) : "",
@@ -63,12 +66,11 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
   cli.stdout(parts.filter((part) => part !== "").join("\n"));
 }
 
-function needsAttention(problems: readonly Cell[], cli: Cli): string {
-  if (problems.length === 0) return "";
+function listUnder(title: string, problems: readonly Cell[], cli: Cli): string {
   const lines = problems.map((line) =>
     typeof line === "string" ? line : inTone(line, terminalOf(cli)),
   );
-  return `Needs attention:\n${lines.map((line) => `  ${line}\n`).join("")}`;
+  return section(title, lines);
 }
 
 /** Members that the table can't name. */

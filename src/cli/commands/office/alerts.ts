@@ -1,0 +1,173 @@
+import { InvalidArgumentError } from "commander";
+import * as v from "valibot";
+import { EXIT, ExitError } from "#base/exit";
+import type { Problem } from "#base/problems/problem";
+import { SECOND_MS } from "#base/time/time";
+import {
+  alertSchema,
+  resolvedAlertSchema,
+  silenceBody,
+  silenceSchema,
+} from "#office/alerts/schemas";
+import type { Cli } from "../../cli.ts";
+import { duration, localTime, section } from "../../format.ts";
+import { apiAction, apiCommand, type CommandFile, wholeNumber } from "../../options.ts";
+import { missingChores, problemLine } from "../../problem-line.ts";
+import { roomNames } from "../../room-names.ts";
+import { inTone, terminalOf } from "../../table.ts";
+
+const ID_HELP = "the alert's ID, or any part of it that matches only one alert";
+/** How many past alerts are shown by default, and how many the history can hold. */
+const HISTORY_LENGTH = { usual: 20, max: 500 };
+
+export const commands = {
+  alerts(command, run) {
+    apiCommand(command, { example: "watercooler alerts" }).action(run(listAlerts));
+
+    const action = apiAction(command);
+    action("history", "list resolved warnings and critical alerts, newest first", "--limit 50")
+      .option(
+        "--limit <count>",
+        `how many alerts to list (default: ${HISTORY_LENGTH.usual}, or all with --json)`,
+        wholeNumber(1, HISTORY_LENGTH.max),
+      )
+      .action(run(listHistory));
+    action("silence", "pause an alert's notifications", 'leak --for 4h --note "Plumber called"')
+      .argument("<alert>", ID_HELP)
+      .requiredOption("--for <duration>", "how long to pause them, such as 4h or 7d", checkDuration)
+      .option("--note <text>", "the reason, for the other administrators")
+      .action(run(silence));
+    action("unsilence", "end a silence, so that the alert's notifications resume", "leak")
+      .argument("<alert>", ID_HELP)
+      .action(run(unsilence));
+    action("silences", "list the silences that haven't expired").action(run(listSilences));
+  },
+} satisfies CommandFile;
+
+const fetchAlerts = (cli: Cli) => cli.api.get("/v1/alerts", v.array(alertSchema));
+const fetchHistory = (cli: Cli) => cli.api.get("/v1/resolved-alerts", v.array(resolvedAlertSchema));
+const fetchSilences = (cli: Cli) => cli.api.get("/v1/silences", v.array(silenceSchema));
+const silencePath = (id: string) => `/v1/silences/${encodeURIComponent(id)}`;
+
+async function listAlerts(cli: Cli): Promise<void> {
+  if (cli.json) return cli.printJson(await cli.api.raw("/v1/alerts"));
+
+  const entries = await describeAlerts(cli, await fetchAlerts(cli), (alert) => {
+    const since = `since ${localTime(alert.started_at)}`;
+    if (alert.silenced_until === null) return since;
+    return `${since}, silenced until ${localTime(alert.silenced_until)}`;
+  });
+  await printEntries(cli, entries, "There are no alerts.");
+}
+
+async function listHistory(cli: Cli, { limit }: { readonly limit?: number }): Promise<void> {
+  const all = await fetchHistory(cli);
+  if (cli.json) return cli.printJson(all.slice(0, limit));
+
+  const shown = all.slice(0, limit ?? HISTORY_LENGTH.usual);
+  const entries = await describeAlerts(cli, shown, ({ started_at, resolved_at }) => {
+    const lastedS = (Date.parse(resolved_at) - Date.parse(started_at)) / SECOND_MS;
+    return `from ${localTime(started_at)} to ${localTime(resolved_at)} (${duration(lastedS)})`;
+  });
+  if (shown.length < all.length) {
+    entries.push(`To list all ${all.length} past alerts, use --limit ${all.length}.\n`);
+  }
+  await printEntries(cli, entries, "There are no past alerts.");
+}
+
+/** Gives each alert a paragraph, because a table would cut off its message and its ID. */
+async function describeAlerts<T extends Problem>(
+  cli: Cli,
+  alerts: readonly T[],
+  describePeriod: (alert: T) => string,
+): Promise<string[]> {
+  const [degrees, titleOf] = await Promise.all([cli.degrees(), roomNames(cli)]);
+  return alerts.map((alert) => {
+    const tone = alert.severity === "info" ? "dim" : "bad";
+    const severity = inTone({ text: alert.severity.toUpperCase(), tone }, terminalOf(cli));
+    const message = problemLine({ ...alert, room: titleOf(alert.room) }, degrees);
+    return section(`${severity} ${describePeriod(alert)}`, [message, `ID: ${alert.id}`]);
+  });
+}
+
+async function printEntries(cli: Cli, entries: readonly string[], ifEmpty: string): Promise<void> {
+  cli.stdout(entries.join("\n") || `${ifEmpty}\n`);
+
+  const hint = missingChores(await cli.api.access().catch(() => undefined));
+  if (hint !== undefined) cli.stdout(`\n${hint}\n`);
+}
+
+interface SilenceOptions {
+  readonly for: string;
+  readonly note?: string;
+}
+
+async function silence(cli: Cli, part: string, options: SilenceOptions): Promise<void> {
+  const path = silencePath(await findAlertId(cli, part));
+  const answer = await cli.api.send("PUT", path, { for: options.for, note: options.note });
+
+  const { title, until } = cli.api.checked(path, answer, silenceSchema);
+  cli.report(answer, `Silenced "${title}" until ${localTime(until)}.\n`);
+}
+
+/** Prefers current alerts. A past one can be silenced too, in case it keeps returning. */
+async function findAlertId(cli: Cli, part: string): Promise<string> {
+  const current = (await fetchAlerts(cli)).map(({ id }) => id);
+  const past = (await fetchHistory(cli)).map(({ id }) => id);
+  if (past.includes(part)) return part;
+
+  const id = matchId(current, part) ?? matchId(past, part);
+  if (id !== undefined) return id;
+  throw new ExitError(
+    EXIT.failed,
+    `No alert has "${part}" in its ID. To see the IDs, run "watercooler alerts".`,
+  );
+}
+
+async function unsilence(cli: Cli, part: string): Promise<void> {
+  const silences = await fetchSilences(cli);
+  const ids = silences.map(({ alert }) => alert);
+  const id = matchId(ids, part);
+  const ended = silences.find(({ alert }) => alert === id);
+  if (ended === undefined) {
+    throw new ExitError(
+      EXIT.failed,
+      `No silenced alert has "${part}" in its ID. To see the IDs, run ` +
+        '"watercooler alerts silences".',
+    );
+  }
+
+  await cli.api.send("DELETE", silencePath(ended.alert));
+  cli.report(ended, `"${ended.title}" is no longer silenced.\n`);
+}
+
+async function listSilences(cli: Cli): Promise<void> {
+  const silences = await fetchSilences(cli);
+  const entries = silences.map(({ alert, title, until, by, note }) =>
+    section(title, [
+      `Silenced until ${localTime(until)}${by === null ? "" : ` by ${by}`}`,
+      ...(note === null ? [] : [`Note: ${note}`]),
+      `ID: ${alert}`,
+    ]),
+  );
+  cli.report(silences, entries.join("\n") || "No alerts are silenced.\n");
+}
+
+/** Finds the ID that equals or contains `part`. Throws an ExitError if several contain it. */
+function matchId(ids: readonly string[], part: string): string | undefined {
+  // An unset variable in a script must not match the only alert.
+  if (part === "") return undefined;
+  if (ids.includes(part)) return part;
+
+  const matches = [...new Set(ids)].filter((id) => id.toLowerCase().includes(part.toLowerCase()));
+  if (matches.length <= 1) return matches[0];
+  throw new ExitError(
+    EXIT.failed,
+    `More than one alert matches "${part}". Use one of these IDs: ${matches.join(", ")}`,
+  );
+}
+
+function checkDuration(text: string): string {
+  if (v.is(silenceBody.entries.for, text)) return text;
+  throw new InvalidArgumentError("It must be a duration from 1min to 365d, such as 4h.");
+}
