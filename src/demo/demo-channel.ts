@@ -2,7 +2,7 @@ import type { NodeId } from "#base/id";
 import { Refused } from "#feature/operation";
 import type { ConnectionTransport } from "#mesh/connections/port";
 import type { NetworkPlan } from "./network.ts";
-import type { DemoDocument } from "./schemas.ts";
+import type { DemoDocument, EmergencyChange } from "./schemas.ts";
 
 /** The demo sets this variable for its nodes, to a `NetworkPlan` as JSON. */
 export const DEMO_VARIABLE = "WATERCOOLER_DEMO_NODE";
@@ -11,6 +11,7 @@ export type DemoRequest =
   | "poll"
   | "partition"
   | "heal"
+  | EmergencyChange
   | { readonly isWireConnected: boolean }
   | { readonly hasAddedBme280: boolean }
   | { readonly half: number; readonly targetC: number }

@@ -1,5 +1,5 @@
-// Demo: lets the page unplug Pis, pull a sensor's wire and partition the network. Only the Pis of
-// `watercooler demo` have it.
+// Demo: lets the page unplug Pis, pull a sensor's wire, partition the network and stage an
+// emergency. Only the Pis of `watercooler demo` have it.
 //
 // A Pi passes each request on to the demo process that started it. It scans a simulated
 // network, and hears simulated Bluetooth sensors instead of real devices.
@@ -82,6 +82,21 @@ const operations: readonly Operation<DemoChannel>[] = [
     returns: schemas.demoSchema,
     answers: { ...STATE, 409: "A recording has no wired sensors.", ...NOT_READY },
     run: ({ body }, demo) => demo.ask({ isWireConnected: body.connected }),
+  }),
+  operation({
+    at: "PUT /v1/demo/emergencies/{emergency}",
+    summary: "Start or end a leak or overheating in one of the demo's rooms",
+    needs: "view",
+    params: v.object({ emergency: v.pipe(schemas.emergencyName, v.examples(["leak"])) }),
+    body: schemas.demoEmergencyBody,
+    returns: schemas.demoSchema,
+    answers: {
+      ...STATE,
+      409: "The room's Pi can't read the sensor, or the demo is playing a recording.",
+      ...NOT_READY,
+    },
+    run: ({ params, body }, demo) =>
+      demo.ask({ emergency: params.emergency, isActive: body.active }),
   }),
 ];
 

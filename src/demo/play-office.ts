@@ -11,7 +11,7 @@ import type { OfficePlan, RoomPlan } from "./offices/plan.ts";
 import { EARLY_START_MINUTES } from "./past-actuators.ts";
 import type { PiProcess } from "./pi-process.ts";
 import { DEMO_ADMINISTRATOR } from "./schemas.ts";
-import { PIN_SENSORS } from "./wiring.ts";
+import { LEAK_SENSOR, PIN_SENSORS } from "./wiring.ts";
 
 export type PlayedPi = Pick<PiProcess, "id" | "rooms" | "get" | "send">;
 
@@ -73,6 +73,12 @@ export async function addDevices(pi: PlayedPi): Promise<void> {
     devicesIn(room).map(({ id, ...device }) => [id, { ...device, pi: pi.id, room: room.name }]),
   );
   await pi.send("PUT", "/v1/office-file", { devices: Object.fromEntries(devices) });
+}
+
+/** Adds a leak sensor to a room that is wired to this Pi. Adding it again changes nothing. */
+export async function addLeakSensor(pi: PlayedPi, { name: room, plan }: DemoRoom): Promise<void> {
+  const device = { ...LEAK_SENSOR, name: `${plan.name} leak sensor`, pi: pi.id, room };
+  await pi.send("PUT", "/v1/office-file", { devices: { [`${room}-leak`]: device } });
 }
 
 function devicesIn({ day, sensors, wiring, plan: { name, actuator, window } }: DemoRoom) {

@@ -26,6 +26,20 @@ const wireSchema = v.object({
   connected: v.boolean(),
 });
 
+export const emergencyName = v.picklist(["leak", "overheating"], "Use leak or overheating.");
+
+export interface EmergencyChange {
+  readonly emergency: v.InferOutput<typeof emergencyName>;
+  readonly isActive: boolean;
+}
+
+const emergenciesSchema = v.object({
+  room: v.string(),
+  pi: described(v.string(), "The name of the Pi that reads the room's sensors."),
+  leak: v.boolean(),
+  overheating: v.boolean(),
+});
+
 const eventSchema = v.object({
   type: word([
     "unplugged",
@@ -41,6 +55,10 @@ const eventSchema = v.object({
     "wire-connected",
     "sensor-failed",
     "sensor-recovered",
+    "leak-started",
+    "leak-ended",
+    "overheating-started",
+    "overheating-ended",
   ]),
   at: time,
   pi: optionalField(v.string(), "The name of the Pi that the event is about."),
@@ -83,6 +101,11 @@ export const demoSchema = v.object({
     v.nullable(wireSchema),
     "The BME280 whose wire you can pull. This is null if the demo is playing a recording.",
   ),
+  emergencies: described(
+    v.nullable(emergenciesSchema),
+    "The room in which you can stage a leak or overheating. This is null if the demo is playing " +
+      "a recording.",
+  ),
   events: described(list(eventSchema), "The most recent events, oldest first."),
   administrator: v.object({ name: v.string(), password: v.string() }),
 });
@@ -102,6 +125,11 @@ export type RecordingDocument = v.InferOutput<typeof recordingSchema>;
 export const demoWireBody = v.pipe(
   v.strictObject({ connected: v.boolean("Use true or false.") }),
   v.examples([{ connected: false }]),
+);
+
+export const demoEmergencyBody = v.pipe(
+  v.strictObject({ active: v.boolean("Use true or false.") }),
+  v.examples([{ active: true }]),
 );
 
 export const demoPowerBody = v.pipe(

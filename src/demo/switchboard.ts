@@ -2,7 +2,8 @@ import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { DemoAnswer, DemoRefusal, DemoRequest } from "./demo-channel.ts";
 import { HEATER } from "./offices/small.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";
-import { DEMO_ADMINISTRATOR, type DemoDocument } from "./schemas.ts";
+import { addLeakSensor } from "./play-office.ts";
+import { DEMO_ADMINISTRATOR, type DemoDocument, type EmergencyChange } from "./schemas.ts";
 import { Witness } from "./witness.ts";
 
 const STARTING = {
@@ -10,10 +11,12 @@ const STARTING = {
   refusal: "The demo is still starting. Try again in a few seconds.",
 };
 const STOPPING = { status: 503, refusal: "The demo is stopping." };
+const NOT_WIRED = { status: 409, refusal: "A recording has no wired sensors." };
+const EMERGENCY_ROOM = "kitchen";
 
 /**
- * Does what visitors ask for: unplugs Pis, pulls a sensor's wire, partitions the network, and sets
- * a target in one half.
+ * Does what visitors ask for: unplugs Pis, pulls a sensor's wire, stages an emergency, partitions
+ * the network, and sets a target in one half.
  */
 export class Switchboard {
   private readonly halves: readonly (readonly PiProcess[])[];
@@ -22,6 +25,8 @@ export class Switchboard {
   private readonly witness = new Witness(() => (this.isPartitioned ? this.halves : [this.pis]));
   /** The Pi whose thermometer a visitor can disconnect. */
   private readonly wiredPi: PiProcess | undefined;
+  /** The Pi in whose room a visitor can stage a leak or overheating. */
+  private readonly emergencyPi: PiProcess | undefined;
   private isOpen = false;
   private isPartitioned = false;
   /** The halves that have set a target during this partition. */
@@ -46,6 +51,7 @@ export class Switchboard {
     this.room = rooms.includes(HEATER.room) ? HEATER.room : (rooms[0] ?? "");
     this.targetPath = `/v1/targets/${this.room}/temperature`;
     this.wiredPi = pis.find((pi) => pi.rooms[0]?.name === this.room) ?? pis[0];
+    this.emergencyPi = pis.find((pi) => pi.rooms[0]?.name === EMERGENCY_ROOM) ?? pis.at(-1);
 
     for (const pi of pis) {
       pi.onRequest = async ({ number, request }, reply) => {
@@ -74,6 +80,7 @@ export class Switchboard {
 
     if (!this.isOpen) return STARTING;
     if (request === "partition" || request === "heal") return void this.changeNetwork(request);
+    if ("emergency" in request) return this.setEmergency(request);
     if ("half" in request) return this.setTarget(request.half, request.targetC);
     if ("isWireConnected" in request) return this.setWire({ isConnected: request.isWireConnected });
 
@@ -104,7 +111,7 @@ export class Switchboard {
   private setWire(change: { readonly isConnected: boolean }): DemoRefusal | undefined {
     const pi = this.wiredPi;
     const wire = this.describeWire();
-    if (!pi || !wire) return { status: 409, refusal: "A recording has no wired sensors." };
+    if (!pi || !wire) return NOT_WIRED;
     if (wire.connected === change.isConnected) return undefined;
 
     pi.rooms[0]?.wiring?.setWire(change);
@@ -118,6 +125,33 @@ export class Switchboard {
     if (!room?.wiring || !device) return null;
 
     return { device, room: room.name, connected: room.wiring.isThermometerConnected };
+  }
+
+  private async setEmergency(change: EmergencyChange): Promise<DemoRefusal | undefined> {
+    const { emergency, isActive } = change;
+    const pi = this.emergencyPi;
+    const room = pi?.rooms[0];
+    if (!pi || !room?.wiring) return NOT_WIRED;
+    if (isActive && pi.power !== "on") {
+      return { status: 409, refusal: `${pi.name} reads this room's sensors. Plug it in first.` };
+    }
+
+    try {
+      if (emergency === "leak" && isActive) await addLeakSensor(pi, room);
+    } catch (error) {
+      return { status: 409, refusal: (error as Error).message };
+    }
+    if (room.wiring.emergencies[emergency] === isActive) return undefined;
+
+    room.wiring.setEmergency(change);
+    this.witness.note({ type: `${emergency}-${isActive ? "started" : "ended"}`, pi: pi.name });
+    return undefined;
+  }
+
+  private describeEmergencies(): DemoDocument["emergencies"] {
+    const pi = this.emergencyPi;
+    const room = pi?.rooms[0];
+    return pi && room?.wiring ? { room: room.name, pi: pi.name, ...room.wiring.emergencies } : null;
   }
 
   private changeNetwork(change: "partition" | "heal"): void {
@@ -172,6 +206,7 @@ export class Switchboard {
       room: this.room,
       heater: this.witness.heater(),
       wire: this.describeWire(),
+      emergencies: this.describeEmergencies(),
       events: this.witness.events,
       administrator: DEMO_ADMINISTRATOR,
     };

@@ -7,6 +7,7 @@ import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import { writeBoardFile } from "#firmware-bridge/emulated/board-file";
 import { CHIP_ADDRESSES, type ChipName } from "#firmware-bridge/emulated/description";
 import { idOfDiscovered } from "#office/devices/discovered-devices";
+import type { EmergencyChange } from "./schemas.ts";
 
 /** This leaves the default address free for a BME280 that a visitor adds. */
 const THERMOMETER = "bme280-0x77";
@@ -26,8 +27,13 @@ export const PIN_SENSORS: Partial<Record<Kind, object>> = {
   contact: { ...CONTACT, mounted_on: "door" },
 };
 
+/** The sensor that is added when a visitor stages a leak. Water connects its pin to ground. */
+export const LEAK_SENSOR = { platform: "gpio", kind: "leak", pin: 26, pull: "up", inverted: true };
+const OVERHEATED_DEG_C = 45;
+
 /** The emulated board of one Pi. It has no chips until it gets its first values. */
 export class Wiring {
+  readonly emergencies = { leak: false, overheating: false };
   private values = new Map<Kind, number>();
   private readonly chips = new Set<ChipName>([THERMOMETER, "scd4x"]);
 
@@ -66,14 +72,22 @@ export class Wiring {
     this.write();
   }
 
+  setEmergency({ emergency, isActive }: EmergencyChange): void {
+    this.emergencies[emergency] = isActive;
+    this.write();
+  }
+
   private write(): void {
-    const { values } = this;
+    const values = new Map(this.values);
+    if (this.emergencies.overheating) values.set("temperature", OVERHEATED_DEG_C);
+
     writeBoardFile(this.path, {
       chips: [...this.chips],
       air: Object.fromEntries([...values].filter(([kind]) => kind in CHIP_OF_KIND)),
       pins: {
         [MOTION.pin]: values.get("motion") ? 1 : 0,
         [CONTACT.pin]: values.get("contact") ? 0 : 1,
+        [LEAK_SENSOR.pin]: this.emergencies.leak ? 0 : 1,
       },
     });
   }

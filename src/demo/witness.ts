@@ -74,7 +74,7 @@ export class Witness {
     return pi && group ? { pi, has_thermometer: hasThermometer(group) } : null;
   }
 
-  private note(news: DemoNews): void {
+  note(news: DemoNews): void {
     this.events = [...this.events, { ...news, at: instant(Date.now()) }].slice(-EVENTS_MAX);
   }
 

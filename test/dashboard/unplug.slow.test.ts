@@ -3,8 +3,10 @@ import { existsSync, rmSync } from "node:fs";
 import test, { type TestContext } from "node:test";
 import type { Browser, Page } from "playwright-core";
 import type { DemoDocument } from "#demo/schemas";
+import type { AlertDocument } from "#office/alerts/schemas";
 import type { ActuatorDocument } from "#office/control/schemas";
-import type { RoomTargetDocument } from "#office/rooms/schemas";
+import type { RoomDocument, RoomTargetDocument } from "#office/rooms/schemas";
+import { READY_RULES } from "#office/settings/shared/ready-rules";
 import { textPattern } from "../support/catalogue-texts.ts";
 import { processesWith, run, start } from "../support/cli-harness.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
@@ -94,6 +96,27 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
       await heaterIs("on");
     },
   );
+
+  await step(context, "a visitor stages a leak and overheating, and ends them", async () => {
+    const hasLeakAlert = async () =>
+      (await get<AlertDocument[]>(`${dashboard}v1/alerts`)).some(
+        ({ severity, figures }) => severity === "critical" && figures.kind === "leak",
+      );
+    const isHot = async () => {
+      const { readings } = await get<RoomDocument>(`${dashboard}v1/rooms/kitchen`);
+      return Number(readings.temperature?.value) > READY_RULES.overheating.above;
+    };
+
+    await button(page, "Overheat a room").click();
+    await button(page, "Cause a leak").click();
+    await until("the leak raises a critical alert", hasLeakAlert);
+    await until("the kitchen is hot", isHot);
+
+    await button(page, "Cool the room").click();
+    await button(page, "Stop the leak").click();
+    await until("the alert ends", async () => !(await hasLeakAlert()));
+    await until("the kitchen has cooled", async () => !(await isHot()));
+  });
 
   await step(context, "she unplugs the Pi that serves her, and another one goes on", async () => {
     const phone = await visit(browser, `${dashboard}#/pis`, PHONE);

@@ -26,7 +26,10 @@ function warmedRoom(day: OfficeDay, name: string, seed: number): DemoRoom {
   return room;
 }
 
-/** The problems that appear within `spanMs` from this hour of a Monday, as "SUBJECT TYPE". */
+/**
+ * The alerts that appear within `spanMs` from this hour of a Monday, as "SUBJECT TYPE". The info
+ * alerts of rules are left out, because the demo shows them on purpose.
+ */
 export async function demoProblems(context: TestContext, hour: number, spanMs: Millis) {
   const { office, send } = await bluetoothOffice(context, 1);
   const [pi = assert.fail()] = office.pis;
@@ -67,7 +70,9 @@ export async function demoProblems(context: TestContext, hour: number, spanMs: M
     }
 
     const problems = await pi.call<Problem[]>("GET /v1/alerts");
-    for (const { subject, type } of problems) seen.add(`${subject.id} ${type}`);
+    for (const { subject, type, severity } of problems) {
+      if (type !== "rule" || severity !== "info") seen.add(`${subject.id} ${type}`);
+    }
   }
   return [...seen].sort();
 }

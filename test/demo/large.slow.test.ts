@@ -41,7 +41,10 @@ test("the large demo has 60 lived-in rooms, and only staged problems", async (co
   assert.ok(heating.points.length >= 8, `${heating.points.length} days`);
 
   const problems = async () => [
-    ...(await get<AlertDocument[]>("alerts")).map(({ subject, type }) => `${subject.id} ${type}`),
+    // Suggestions such as "Open a window" come and go with the time of day.
+    ...(await get<AlertDocument[]>("alerts"))
+      .filter(({ type, severity }) => type !== "rule" || severity !== "info")
+      .map(({ subject, type }) => `${subject.id} ${type}`),
     ...(await get<RoomDocument[]>("rooms")).flatMap(({ room, out_of_range }) =>
       out_of_range.map((discomfort) => `${room} ${discomfort}`),
     ),

@@ -3,6 +3,6 @@ import test from "node:test";
 import { HOUR_MS } from "#base/time/time";
 import { demoProblems } from "./demo-problems.ts";
 
-test("a long meeting in the demo causes no problem", async (context) => {
+test("a long meeting in the demo raises no false alert", async (context) => {
   assert.deepEqual(await demoProblems(context, 9.25, HOUR_MS), []);
 });

@@ -1,7 +1,7 @@
 import "./breakable-mesh.css";
 import type { DemoDocument } from "#demo/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
-import { deviceHref } from "../browser/route.ts";
+import { deviceHref, PROBLEMS_HREF } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import type { PiConnection } from "../mesh/mesh-layout.ts";
 import { MeshPicture, type PartitionedMesh } from "../mesh/mesh-picture.tsx";
@@ -11,8 +11,8 @@ import { Halves } from "./halves.tsx";
 import { type DemoControls, useDemo } from "./use-demo.ts";
 
 /**
- * The picture of the mesh. In the demo, a visitor can also unplug its Pis, pull a sensor's wire
- * and partition its network.
+ * The picture of the mesh. In the demo, a visitor can also unplug its Pis, pull a sensor's wire,
+ * stage an emergency and partition its network.
  */
 export function BreakableMesh({ office }: { office: LiveOffice }) {
   const found = useDemo(office.mesh.self);
@@ -100,6 +100,7 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
         {partitioned && <Halves demo={demo} />}
       </div>
       <WireButton demo={demo} />
+      <EmergencyButtons demo={demo} />
       <Captions demo={demo.state} servingPi={servingPi} />
     </section>
   );
@@ -120,6 +121,36 @@ function WireButton({ demo }: { demo: DemoControls }) {
         {wire.connected ? t("pullWire") : t("connectWire")}
       </button>
       {!wire.connected && <a href={deviceHref(wire.device)}>{t("openSensor")}</a>}
+    </div>
+  );
+}
+
+function EmergencyButtons({ demo }: { demo: DemoControls }) {
+  const t = useTexts("demo");
+  const { emergencies, pis } = demo.state;
+  if (emergencies === null) return null;
+
+  const isPiRunning = pis.some(({ name, power }) => name === emergencies.pi && power === "on");
+  const labels = {
+    leak: emergencies.leak ? t("endLeak") : t("startLeak"),
+    overheating: emergencies.overheating ? t("endOverheating") : t("startOverheating"),
+  };
+  return (
+    <div class="demo-wire demo-emergencies">
+      {(["leak", "overheating"] as const).map((name) => (
+        <button
+          key={name}
+          type="button"
+          class={emergencies[name] ? undefined : "secondary"}
+          disabled={!isPiRunning && !emergencies[name]}
+          onClick={() => demo.ask("PUT", `emergencies/${name}`, { active: !emergencies[name] })}
+        >
+          {labels[name]}
+        </button>
+      ))}
+      {(emergencies.leak || emergencies.overheating) && (
+        <a href={PROBLEMS_HREF}>{t("openAlerts")}</a>
+      )}
     </div>
   );
 }

@@ -23,6 +23,7 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
     return t(count === 2 ? "bothAgreed" : "agreed", { count, span });
   };
 
+  const room = roomName(demo.emergencies?.room ?? "");
   const captionOf = ({ type, pi = "", count = 0, after_s = 0, target_c = 0 }: CaptionEvent) => {
     const span = `${format.number(after_s, 1)}\u00a0s`;
     return {
@@ -43,6 +44,10 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
       "wire-connected": t("wireConnected", { pi }),
       "sensor-failed": t("sensorFailed", { pi }),
       "sensor-recovered": t("sensorRecovered", { pi }),
+      "leak-started": t("leakStarted", { room }),
+      "leak-ended": t("leakEnded", { room }),
+      "overheating-started": t("overheatingStarted", { room }),
+      "overheating-ended": t("overheatingEnded", { room }),
     }[type];
   };
   return (

@@ -51,7 +51,7 @@ const OTHER_SUBJECTS: readonly (readonly [RegExp, string])[] = [
   [
     wordList(
       "supply return exhaust coil offcoil filter duct water cpu processor battery device " +
-        "linkquality rssi signal tamper",
+        "linkquality rssi signal tamper fridge freezer refrigerator",
     ),
     "describes equipment, not a room",
   ],
