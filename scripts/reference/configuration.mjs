@@ -18,6 +18,7 @@ const MORE_IN = {
   chat: "[Integrations](integrations.md#slack)",
   history: "[Operations](operations.md#history-and-storage)",
   mqtt: "[Integrations](integrations.md#home-assistant-and-mqtt)",
+  heartbeat: "[Protect a closed office](closed-office.md#detect-a-power-cut)",
   influx: "[Integrations](integrations.md#influxdb-and-victoriametrics)",
 };
 

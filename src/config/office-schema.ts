@@ -27,6 +27,7 @@ import {
 import { dayPartOf, minuteOf } from "#base/time/week";
 import { OWN_COMFORT_LIMITS, officeComfortRange } from "./comfort-schema.ts";
 import { email } from "./integrations/email.ts";
+import { heartbeat } from "./integrations/heartbeat.ts";
 import { mqtt } from "./integrations/home-assistant.ts";
 import { influx } from "./integrations/influx.ts";
 import { mattermost, mattermostChannel } from "./integrations/mattermost.ts";
@@ -509,6 +510,11 @@ export const officeSchema = mapping({
     [],
     "The destinations for alerts and the weekly report. Each notification is " +
       "sent once, no matter how many Pis you have.",
+  ),
+  heartbeat: withDefault(
+    heartbeat,
+    {},
+    "An outside service that tells you when all Pis have lost power or their Internet connection.",
   ),
   influx: withDefault(
     influx,

@@ -1,4 +1,4 @@
-// Integrations: chats, Home Assistant, MQTT, InfluxDB, ntfy, Teams and webhooks (`start.ts`).
+// Integrations: chats, Home Assistant, MQTT, InfluxDB, ntfy, Teams, webhooks and the heartbeat URL.
 //
 // All Pis have the same settings for them, and one Pi at a time does each job. Each Pi writes which
 // systems it can reach and what it has announced, so that nothing is said twice.

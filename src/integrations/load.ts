@@ -90,8 +90,9 @@ export class IntegrationsService implements Service {
   /** Starts the integrations again if their settings have changed. */
   private apply(): Promise<void> {
     const config = this.settings.now;
-    const { notifications, chat, mqtt, influx, office, neighbours } = config;
-    const wanted = JSON.stringify([notifications, chat, mqtt, influx, office, neighbours.record]);
+    const { notifications, chat, mqtt, influx, heartbeat, office, neighbours } = config;
+    const systems = [notifications, chat, mqtt, influx, heartbeat];
+    const wanted = JSON.stringify([systems, office, neighbours.record]);
     if (wanted === this.applied) return this.change;
     this.applied = wanted;
     this.change = this.change.then(() => this.restart(config));
@@ -118,9 +119,9 @@ export class IntegrationsService implements Service {
     const { context, services, readiness } = this;
     const records = new IntegrationRecords(context, context.hash);
     this.records = records;
-    const { notifications, chat, mqtt, influx } = config;
-    const isConfigured =
-      notifications.length > 0 || chat.slack || chat.mattermost || mqtt.url || influx.url;
+    const { notifications, chat, mqtt, influx, heartbeat } = config;
+    const hasUrl = [mqtt, influx, heartbeat].some(({ url }) => url !== "");
+    const isConfigured = notifications.length > 0 || chat.slack || chat.mattermost || hasUrl;
     if (!isConfigured) return records.deleteOwn();
     const { startIntegrations } = await import("./start.ts");
     this.running = await startIntegrations({ ...context, config, records, readiness, services });

@@ -1,6 +1,6 @@
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
-import type { Hash } from "#base/rendezvous";
+import { type Hash, rendezvous } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
@@ -73,6 +73,11 @@ export class IntegrationRecords {
       if (!systems.failing.includes(system)) able.push(id);
     }
     return able.length > 0 ? able : configured;
+  }
+
+  /** Whether this node comes first, by rendezvous hashing, among those that can reach a system. */
+  isChosenFor(system: string): boolean {
+    return rendezvous(system, this.able(system), this.hash)[0] === this.self;
   }
 
   /** Those of these nodes that have timed the problems for a while. If none has, all of them. */

@@ -13,7 +13,7 @@ export type TestResultDocument = v.InferOutput<typeof testResultSchema>;
 
 /** This Pi's part in the connection to another system. A failure is in `/v1/alerts`. */
 export const integrationSchema = v.object({
-  system: v.picklist(["chat", "notifications", "mqtt", "influx"]),
+  system: v.picklist(["chat", "notifications", "mqtt", "influx", "heartbeat"]),
   name: v.string(),
   detail: v.string(),
   connections: v.pipe(

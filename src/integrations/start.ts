@@ -26,19 +26,26 @@ export const EXPORTERS = {
     (await import("./influx/pusher.ts")).create(context.config.influx, context),
 };
 
+/** The integrations that run when their settings have a URL, by the key of those settings. */
+export const URL_INTEGRATIONS = {
+  ...EXPORTERS,
+  heartbeat: async (context: IntegrationContext) =>
+    (await import("./heartbeat/heartbeat.ts")).create(context),
+};
+
 /** Starts the configured integrations. The code of the others is not loaded. */
 export async function startIntegrations(
   context: IntegrationContext,
 ): Promise<Service & Pick<Announcer, "test" | "states">> {
   const { config, records } = context;
   const chats = await createChats(context);
-  const exporters = await createExporters(context);
+  const others = await createUrlIntegrations(context);
   const notifiers: Notifier[] = [];
   for (const settings of config.notifications) {
     const { events, rooms, kinds } = settings;
     notifiers.push({ ...(await createSender(settings, chats, context)), events, rooms, kinds });
   }
-  const integrations = [...chats, ...exporters];
+  const integrations = [...chats, ...others];
   const announcer = new Announcer(context, notifiers);
   const answerer = new Answerer(context, (question) => replyTo(question, context));
   const publishSystems = () => {
@@ -80,12 +87,12 @@ async function createChats(context: IntegrationContext): Promise<readonly ChatSe
   ].filter((chat) => chat !== undefined);
 }
 
-async function createExporters(context: IntegrationContext): Promise<readonly Integration[]> {
-  const exporters: Integration[] = [];
-  for (const name of Object.keys(EXPORTERS) as (keyof typeof EXPORTERS)[]) {
-    if (context.config[name].url !== "") exporters.push(await EXPORTERS[name](context));
+async function createUrlIntegrations(context: IntegrationContext): Promise<readonly Integration[]> {
+  const integrations: Integration[] = [];
+  for (const name of Object.keys(URL_INTEGRATIONS) as (keyof typeof URL_INTEGRATIONS)[]) {
+    if (context.config[name].url !== "") integrations.push(await URL_INTEGRATIONS[name](context));
   }
-  return exporters;
+  return integrations;
 }
 
 async function createSender(

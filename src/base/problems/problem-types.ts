@@ -232,6 +232,11 @@ export const PROBLEM_TYPES = {
     ...UNREACHED,
     example: { host: "influx.example", ...REASON },
   },
+  "heartbeat-failing": {
+    ...choreIn("alerts"),
+    ...UNREACHED,
+    example: { host: "hc-ping.com", ...REASON },
+  },
   "chat-failing": {
     ...choreIn("integrations"),
     ...UNREACHED,

@@ -2,7 +2,15 @@ import * as v from "valibot";
 import { SEVERITIES } from "#base/problems/order";
 import { ROOM_KINDS } from "#base/readings/kind";
 import { typed } from "#base/settings/mistake";
-import { list, mapping, name, oneOf, text, withDefault } from "#base/settings/schema-values";
+import {
+  httpUrl,
+  list,
+  mapping,
+  name,
+  oneOf,
+  text,
+  withDefault,
+} from "#base/settings/schema-values";
 
 const NEWS = [...SEVERITIES, "report"] as const;
 
@@ -34,6 +42,12 @@ export function announcement<const To extends string, const E extends v.ObjectEn
       "Only send `info` alerts about these measurements. Defaults to all measurements.",
     ),
   });
+}
+
+/** The address of an optional service. An empty text turns the integration off. */
+export function httpUrlOrNone(example: string) {
+  const allowed = typed("url", `a URL such as ${example}, or "" for none`, { example });
+  return v.union([v.literal(""), httpUrl(example)], allowed);
 }
 
 /** A token that is sent in an HTTP header, which takes only ASCII. */

@@ -1,7 +1,5 @@
 import * as v from "valibot";
-import { typed } from "#base/settings/mistake";
 import {
-  httpUrl,
   mapping,
   optional,
   rename,
@@ -10,18 +8,13 @@ import {
   withDefault,
   withoutSlash,
 } from "#base/settings/schema-values";
-import { rule, token } from "./common.ts";
-
-const URL_EXAMPLE = "http://influx.local:8086";
-const URL_ALLOWED = typed("url", `a URL such as ${URL_EXAMPLE}, or "" for none`, {
-  example: URL_EXAMPLE,
-});
+import { httpUrlOrNone, rule, token } from "./common.ts";
 
 /** A database that accepts InfluxDB's line protocol over HTTP. */
 export const influx = v.pipe(
   mapping({
     url: withDefault(
-      v.pipe(v.union([v.literal(""), httpUrl(URL_EXAMPLE)], URL_ALLOWED), withoutSlash),
+      v.pipe(httpUrlOrNone("http://influx.local:8086"), withoutSlash),
       "",
       "The address of the database server. Leave it empty to send nothing.",
     ),

@@ -17,7 +17,7 @@ const VISITOR_ROLES = ["use", "view", "none"] as const;
 const USUAL = ["week", "rules", "notifications", "access.visitors"];
 
 /** The sections for systems that the Pis stay connected to. */
-const CONNECTED = ["mqtt", "chat", "influx"];
+const CONNECTED = ["mqtt", "chat", "influx", "heartbeat"];
 
 interface Props {
   /** One of `SETTINGS_SECTIONS`. */

@@ -3,7 +3,11 @@ import "./settings.css";
 import { useMemo } from "preact/hooks";
 import type { SettingsPage } from "#base/problems/problem-types";
 import { rulesOf } from "#base/problems/problem-types";
-import { SETTINGS_PAGES, SETTINGS_SECTIONS } from "#office/settings/shared/settings-pages";
+import {
+  isIntegrationSetting,
+  SETTINGS_PAGES,
+  SETTINGS_SECTIONS,
+} from "#office/settings/shared/settings-pages";
 import { AccessPage } from "../access/access-page.tsx";
 import { settingsHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -20,7 +24,7 @@ import { roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { RefusedSettings } from "./refused-settings.tsx";
 import { Section } from "./settings-section.tsx";
-import { type EditedSettings, INTEGRATIONS, useSettings } from "./use-settings.ts";
+import { type EditedSettings, useSettings } from "./use-settings.ts";
 
 interface Props {
   readonly office: LiveOffice;
@@ -108,7 +112,7 @@ function Sections({ page, part, settings }: PageProps & { readonly part: string 
   }
 
   const readable = SETTINGS_SECTIONS[page].filter(
-    (section) => loaded.stored.is_complete || !INTEGRATIONS.includes(section),
+    (section) => loaded.stored.is_complete || !isIntegrationSetting(section),
   );
   return (
     <form

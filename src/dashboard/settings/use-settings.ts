@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
-import { pagesOf } from "#office/settings/shared/settings-pages";
+import { isIntegrationSetting, pagesOf } from "#office/settings/shared/settings-pages";
 import { useShared } from "../browser/shared.ts";
 import { useInterval } from "../browser/use-now.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -16,8 +16,6 @@ import { type SettingsDraft, settingsDraft } from "./draft.ts";
 import { settingFields } from "./setting-fields.ts";
 
 const PATH = "/v1/settings";
-/** Only administrators can read these sections. */
-export const INTEGRATIONS = ["chat", "mqtt", "notifications", "influx"];
 
 interface Loaded {
   readonly schema: FormSchema;
@@ -45,7 +43,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const stored = loaded?.stored.values ?? {};
   // Signing in adds sections, also while there is a draft.
   const added = Object.entries(stored).filter(
-    ([name]) => draft?.isComplete === false && INTEGRATIONS.includes(name),
+    ([name]) => draft?.isComplete === false && isIntegrationSetting(name),
   );
   const values = { ...Object.fromEntries(added), ...(draft?.values ?? stored) };
   const changes = draft && patchBetween(draft.base, draft.values);
@@ -72,7 +70,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
       valuesOf: (latest) => {
         // If the session has expired, the integrations are hidden rather than deleted.
         const hidden = Object.entries(base).filter(
-          ([name]) => !latest.is_complete && INTEGRATIONS.includes(name),
+          ([name]) => !latest.is_complete && isIntegrationSetting(name),
         );
         replaced = { ...Object.fromEntries(hidden), ...latest.values };
         return replaced;

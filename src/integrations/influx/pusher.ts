@@ -1,6 +1,5 @@
 import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { type Fault, fault } from "#base/problems/fault";
-import { rendezvous } from "#base/rendezvous";
 import { atMost } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { InfluxSettings } from "#config/integrations/influx";
@@ -113,10 +112,8 @@ export class Pusher implements Integration {
   }
 
   private isOurs(): boolean {
-    if (!this.context.readiness.isReady()) return false;
-    const { records } = this.context;
-    const id = this.id();
-    return rendezvous(id, records.able(id), records.hash)[0] === records.self;
+    const { readiness, records } = this.context;
+    return readiness.isReady() && records.isChosenFor(this.id());
   }
 
   private get left(): number {

@@ -42,6 +42,7 @@ import {
 import { settingChanges } from "../settings/changes.ts";
 import { canBeSecret } from "../settings/secrets.ts";
 import { PROTECTIVE_RULES } from "../settings/shared/ready-rules.ts";
+import { isIntegrationSetting } from "../settings/shared/settings-pages.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
 import { convertOldFile } from "../upgrade/old-file.ts";
@@ -53,7 +54,6 @@ type Unlisted = "keep" | "remove";
 
 /** A response lists at most this many mistakes. */
 const MISTAKES_MAX = 100;
-const CONNECTION_SECTIONS = /^(?:notifications|chat|influx|mqtt)$/;
 
 /**
  * Returns the changes that make the office match a file, and none for values that already do.
@@ -75,7 +75,7 @@ export function importChanges(
   removeEmptyKeys(officeFileSchema, file);
   // A connection is checked later, as a whole, because the file can leave out its secrets.
   const mistakes = findProblems(officeFileSchema, file).filter(
-    ({ keys, isUnknownKey }) => isUnknownKey || !CONNECTION_SECTIONS.test(String(keys[0])),
+    ({ keys, isUnknownKey }) => isUnknownKey || !isIntegrationSetting(String(keys[0])),
   );
   mistakes.push(...givenTwice, ...inOldSections, ...missingSecrets(file, now));
 

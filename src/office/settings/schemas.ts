@@ -5,8 +5,8 @@ export const settingsSchema = v.object({
   values: described(
     v.record(v.string(), v.unknown()),
     "The settings that are in effect. Rules and notifications are keyed by name. Secrets are " +
-      "shown as `(set)` or `(set HOST)`. The sections `notifications`, `chat`, `influx` and " +
-      "`mqtt` are only returned to administrators.",
+      "shown as `(set)` or `(set HOST)`. The sections `notifications`, `heartbeat`, `chat`, " +
+      "`influx` and `mqtt` are only returned to administrators.",
   ),
   refused: described(
     list(v.object({ key: v.string(), reason: v.string() })),

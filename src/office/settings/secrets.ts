@@ -13,8 +13,8 @@ export function withoutSecret(key: string, value: unknown): unknown {
   if (!key.endsWith("url")) return "(set)";
   if (typeof value !== "string" || !URL.canParse(value)) return value;
   const { protocol, username, password, search, hash } = new URL(value);
-  // The path of a webhook is its password.
-  const isWebhook = key.startsWith("notifications.") && protocol.startsWith("http");
+  // The path of a webhook or a heartbeat URL is its password.
+  const isWebhook = /^(notifications|heartbeat)\./.test(key) && protocol.startsWith("http");
   return isWebhook || username + password + search + hash !== "" ? `(set ${hostOf(value)})` : value;
 }
 

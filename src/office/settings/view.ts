@@ -3,11 +3,9 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { problemsText } from "./resolve.ts";
 import type { SettingsDocument } from "./schemas.ts";
 import { withoutSecret } from "./secrets.ts";
+import { isIntegrationSetting } from "./shared/settings-pages.ts";
 import { currentSettings } from "./tables.ts";
 import { defaultZone } from "./week.ts";
-
-/** These settings have addresses, user names and channels. */
-const INTEGRATIONS = /^(notifications|chat|influx|mqtt)\b/;
 
 /** The settings without their secrets. Only administrators see those of integrations. */
 export function settingsDocument(
@@ -18,7 +16,7 @@ export function settingsDocument(
   const isComplete = reader === "administrator";
   let values: Values = {};
   for (const [key, { value }] of applied) {
-    if (!isComplete && INTEGRATIONS.test(key)) continue;
+    if (!isComplete && isIntegrationSetting(key)) continue;
     values = withValue(values, key.split("."), withoutSecret(key, value));
   }
   const open = { values, default_time_zone: defaultZone(replica) };

@@ -46,6 +46,7 @@ async function refusingServer(context: TestContext): Promise<string> {
 function secretive(host: string) {
   return {
     mqtt: { url: `mqtt://user:${secret("broker")}@127.0.0.1:1`, password: secret("mesh") },
+    heartbeat: { url: `http://${host}/${secret("heartbeat")}` },
     influx: { url: `http://${host}/${secret("base")}`, bucket: "b", token: secret("influx") },
     notifications: [
       { to: "webhook", url: `http://${host}/${secret("hook")}`, secret: secret("signing") },

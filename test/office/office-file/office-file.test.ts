@@ -84,7 +84,7 @@ test("a file of version 0.4.0 imports, and importing it again changes nothing", 
   const { office, hall, importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
   await office.run(5 * SECOND_MS);
-  assert.deepEqual(await exported(hall), { ...WITH_NEW_KEYS, comfort_range: {} });
+  assert.deepEqual(await exported(hall), { ...WITH_NEW_KEYS, comfort_range: {}, heartbeat: {} });
 
   for (const file of [WITH_SECRETS, EXPORTED, WITH_NEW_KEYS]) {
     assert.deepEqual(await importing(file), UNCHANGED);

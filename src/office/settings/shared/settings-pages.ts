@@ -8,12 +8,22 @@ import type { SettingsPage } from "#base/problems/problem-types";
 export const SETTINGS_SECTIONS = {
   hours: ["week", "office", "thermostat", "comfort_range"],
   rules: ["rules", "office.quiet_hours", "occupancy", "presence"],
-  alerts: ["notifications"],
+  alerts: ["notifications", "heartbeat"],
   integrations: ["mqtt", "chat", "calendars", "influx", "history", "updates"],
   access: ["access.visitors", "access", "neighbours"],
 } as const satisfies Record<SettingsPage, readonly string[]>;
 
 export const SETTINGS_PAGES = Object.keys(SETTINGS_SECTIONS) as readonly SettingsPage[];
+
+const INTEGRATION_SECTIONS = ["notifications", "heartbeat", "chat", "influx", "mqtt"];
+
+/**
+ * Whether a section or a setting connects the office to another system. Only administrators can
+ * read these, because they contain addresses, user names and channels.
+ */
+export function isIntegrationSetting(path: string): boolean {
+  return INTEGRATION_SECTIONS.includes(path.split(".")[0] ?? "");
+}
 
 /** The section that shows a setting such as `chat.slack.channel`. Undefined if none does. */
 export function sectionOf(path: string): string | undefined {

@@ -1,0 +1,109 @@
+// A dead man's switch. An office without power or an Internet connection can't send an alert, so
+// one Pi requests a URL every minute, and an outside service notices when the requests stop.
+
+import { reasonOf, request } from "#base/http-request";
+import { diagnose } from "#base/problems/diagnoses";
+import { type Fault, fault } from "#base/problems/fault";
+import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
+import type { Integration, IntegrationContext } from "../context.ts";
+import { Attempts, type Delivery, deliveryOf } from "../delivery.ts";
+import { describeIntegration } from "../outcomes.ts";
+import type { IntegrationDocument } from "../schemas.ts";
+
+const CHECK_MS = 2 * SECOND_MS;
+const INTERVAL_MS = MINUTE_MS;
+/** The pause after a request without an answer. Healthchecks.io allows five pings a minute. */
+const RETRY_MS = 15 * SECOND_MS;
+/** A successful request counts as a working connection until the next one is this late. */
+const OVERDUE_MS = 30 * SECOND_MS;
+/** Healthchecks.io sends this with status 200. See https://healthchecks.io/docs/http_api/. */
+const UNKNOWN_CHECK = "OK (not found)";
+
+export function create(context: IntegrationContext, send = request): Integration {
+  return new Heartbeat(context, send);
+}
+
+class Heartbeat implements Integration {
+  /** The only part of the URL that isn't secret. */
+  private readonly host: string;
+  private readonly systemId: string;
+  private readonly attempts: Attempts;
+  private nextMs: Millis = -Infinity;
+
+  constructor(
+    private readonly context: IntegrationContext,
+    private readonly send: typeof request,
+  ) {
+    const { url } = context.config.heartbeat;
+    this.host = new URL(url).host;
+    this.systemId = context.records.idOf("heartbeat", url);
+    this.attempts = new Attempts(context.clock);
+  }
+
+  /** A laptop outside the office withdraws from the job, because it would hide a power cut. */
+  id(): string | undefined {
+    return this.context.services.networks.isAway() ? undefined : this.systemId;
+  }
+
+  start(): void {
+    const { records, clock } = this.context;
+    records.every(CHECK_MS, () => {
+      if (clock.monotonicMs() >= this.nextMs && this.isOurs()) void this.beat();
+    });
+  }
+
+  isConnected(): boolean {
+    const isRecent = this.context.clock.monotonicMs() < this.nextMs + OVERDUE_MS;
+    return this.attempts.hasSucceeded && isRecent;
+  }
+
+  isFailing(): boolean {
+    return this.attempts.isFailing();
+  }
+
+  /** A failure lasts until any Pi succeeds, so the alert doesn't flap while they take turns. */
+  faults(): readonly Fault[] {
+    const { reason } = this.attempts;
+    if (reason === undefined) return [];
+
+    const { connections = [] } = describeIntegration(this, this.context);
+    if (connections.some(({ error }) => error === null)) return [];
+    return [fault("heartbeat-failing", { host: this.host, reason })];
+  }
+
+  state(): IntegrationDocument {
+    const working = this.isOurs() ? "sending a request every minute" : "left to the other Pis";
+    return { system: "heartbeat", name: this.host, detail: this.attempts.describe(working) };
+  }
+
+  private isOurs(): boolean {
+    const { readiness, records } = this.context;
+    const id = this.id();
+    return id !== undefined && readiness.isReady() && records.isChosenFor(id);
+  }
+
+  private async beat(): Promise<void> {
+    const { clock, counters } = this.context;
+    this.nextMs = clock.monotonicMs() + INTERVAL_MS;
+
+    const delivery = await this.ping();
+    if (delivery.outcome === "delivered") return this.attempts.succeed();
+
+    this.attempts.fail(delivery);
+    counters.warn(`the heartbeat to ${this.host} failed`, delivery.reason);
+    if (delivery.outcome === "later" && !delivery.isAnswer) {
+      this.nextMs = clock.monotonicMs() + RETRY_MS;
+    }
+  }
+
+  private async ping(): Promise<Delivery> {
+    try {
+      // Older versions of Uptime Kuma only accept GET.
+      const reply = await this.send({ method: "GET", url: this.context.config.heartbeat.url });
+      if (reply.body.trim() !== UNKNOWN_CHECK) return deliveryOf(reply);
+      return { outcome: "refused", reason: diagnose("heartbeat-unknown") };
+    } catch (error) {
+      return { outcome: "later", reason: reasonOf(error) };
+    }
+  }
+}
