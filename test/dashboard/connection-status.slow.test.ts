@@ -1,7 +1,8 @@
 import test from "node:test";
 import type { IntegrationDocument } from "#integrations/schemas";
-import { EXPORTERS } from "#integrations/start";
+import { URL_INTEGRATIONS } from "#integrations/start";
 import { InfluxSink } from "../integrations/influx-sink.ts";
+import { HttpSink } from "../integrations/integrations-sinks.ts";
 import { Mosquitto, noMosquitto } from "../integrations/mosquitto.ts";
 import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
@@ -37,8 +38,17 @@ test("the settings show on every Pi whether the office is connected to its integ
   await broker.start();
   await page.getByText(`is connected to ${host} (through pi-`).waitFor();
 
+  const monitor = new HttpSink();
+  context.after(() => monitor.stop());
+  const monitorUrl = new URL("/ping", await monitor.start());
+  await page.goto(`${first.api}/#/settings/alerts`);
+  await page.locator("summary", { hasText: "Heartbeat" }).click();
+  await page.getByLabel("Heartbeat URL").fill(monitorUrl.href);
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByText(`is connected to ${monitorUrl.host} (through pi-`).waitFor();
+
   for (const pi of office.nodes) {
-    for (const system of Object.keys(EXPORTERS)) {
+    for (const system of Object.keys(URL_INTEGRATIONS)) {
       await until(`${pi.plan.name} knows that ${system} is connected`, async () => {
         const integrations = await pi.get<IntegrationDocument[]>("/v1/integrations");
         const { connections = [] } = integrations?.find((each) => each.system === system) ?? {};
