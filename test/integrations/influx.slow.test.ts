@@ -11,6 +11,7 @@ import type { IntegrationContext } from "#integrations/context";
 import { lineOf } from "#integrations/influx/points";
 import { Pusher } from "#integrations/influx/pusher";
 import { Readiness } from "#integrations/readiness";
+import { IntegrationRecords } from "#integrations/records";
 import type { ReadingView } from "#office/rooms/views";
 import { ManualClock } from "../support/manual-time.ts";
 import { settle } from "../support/settle.ts";
@@ -173,6 +174,7 @@ class Site {
         self: SELF,
         known: 1,
         isClone: false,
+        isChosenFor: IntegrationRecords.prototype.isChosenFor,
         idOf: (...words: readonly string[]) => words.join(),
         able: () => [SELF],
         hash: (bytes: Uint8Array) => bytes,
