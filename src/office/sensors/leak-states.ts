@@ -44,7 +44,7 @@ export function contradictsLeakState(
   return kind === "leak" && (findLeakState(context, sensor)?.value ?? value) !== value;
 }
 
-/** A cached state can start a leak, which may have begun while all Pis were off, but not end one. */
+/** A cached state can start a leak that began while all Pis were off, but it can never end one. */
 export function mayChangeLeakState({ value, everyMs, isCached }: Reading): boolean {
   return everyMs > 0 && (value !== 0 || !isCached);
 }
