@@ -3,10 +3,10 @@
 import type { DeviceDocument } from "#office/devices/schemas";
 import { unconfirmedChannels, withCounting } from "#office/devices/shared/counting";
 import type { ReadingDocument } from "#office/rooms/schemas";
+import { editDevice, toggleCounting } from "../forms/edit-device.ts";
 import { Form } from "../forms/forms.tsx";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
-import { editDevice } from "./use-devices.ts";
 
 /** Asks whether a thermometer that was added automatically measures the air in its room. */
 export function ConfirmThermometer({ device }: { readonly device: DeviceDocument }) {
@@ -49,13 +49,4 @@ export function CountingForm({ reading, channels }: CountingFormProps) {
       <p class="muted">{t("counting.help")}</p>
     </Form>
   );
-}
-
-/** Reverses whether a reading counts, without affecting the other `channels` of its device. */
-export function toggleCounting(reading: ReadingDocument, channels: readonly string[]) {
-  const { device, channel, counts_for_room: counts } = reading;
-  return editDevice(device, (settings) => ({
-    ...settings,
-    counts_for_room: withCounting(settings.counts_for_room, { [channel]: !counts }, channels),
-  }));
 }

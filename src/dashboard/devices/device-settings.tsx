@@ -12,6 +12,7 @@ import type { LiveOffice } from "../connection/office.ts";
 import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { may, useUser } from "../connection/user.ts";
+import { editDevice } from "../forms/edit-device.ts";
 import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { Folded, type Option, Select } from "../parts/controls.tsx";
@@ -23,7 +24,7 @@ import { CountingForm } from "./counting.tsx";
 import { DeviceForm } from "./device-form.tsx";
 import { valuesText } from "./device-list.tsx";
 import { RoomChoice, roomOfName, useNameAndRoomTexts } from "./room-choice.tsx";
-import { type AllSettings, editDevice, SETTINGS_PATH } from "./use-devices.ts";
+import { type AllSettings, SETTINGS_PATH } from "./use-devices.ts";
 
 /** How often to load the values of the sensors to compare with. */
 const REFERENCES_MS = 10_000;

@@ -1,17 +1,10 @@
 import { useMemo } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import { KIND_NAMES } from "#base/readings/kind";
-import { patchBetween } from "#base/settings/values";
-import type {
-  DeviceDetailsDocument,
-  DeviceDocument,
-  DeviceSettings,
-} from "#office/devices/schemas";
+import type { DeviceDocument, DeviceSettings } from "#office/devices/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import type { WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
-import { patchLatest } from "../forms/patch-latest.ts";
 
 /** Short, because people watch the values while they connect a sensor. */
 export const REFRESH_MS = 2_000;
@@ -34,15 +27,4 @@ export function useDevices({ rooms }: LiveOffice, query = "") {
 function byKind(left: ReadingDocument, right: ReadingDocument): number {
   const order = KIND_NAMES.indexOf(left.kind) - KIND_NAMES.indexOf(right.kind);
   return order || (left.channel < right.channel ? -1 : 1);
-}
-
-/** Applies an edit to the latest settings of a device, so that other people's changes are kept. */
-export function editDevice(
-  id: string,
-  edit: (settings: DeviceSettings) => DeviceSettings,
-): Promise<WriteResult> {
-  return patchLatest<DeviceDetailsDocument>(
-    `/v1/devices/${id}`,
-    ({ settings }) => settings && (patchBetween(settings, edit(settings)) ?? {}),
-  );
 }

@@ -3,11 +3,11 @@ import type { ActivityDocument } from "#office/report/schemas";
 import { useShared } from "../browser/shared.ts";
 import { fetchDocument } from "../connection/requests.ts";
 import { Icon } from "../parts/icon.tsx";
+import { PERIODS } from "../parts/period-lengths.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { historyRevision, spanParameters } from "./history.ts";
 import { type ChartSpan, HOUR_S, lastNight, NIGHT_AGO_S_MAX } from "./office-time.ts";
 import type { ChartPeriod } from "./period.tsx";
-import { PERIODS } from "./period-lengths.ts";
 
 const ICONS = { heating: "heating", cooling: "cooling", use: "people" } as const;
 const BANDS = ["heating", "cooling", "use"] as const;

@@ -7,12 +7,12 @@ import type { LiveOffice } from "../connection/office.ts";
 import { apiFetch, errorText, resultOf, type WriteResult } from "../connection/requests.ts";
 import { Select } from "../parts/controls.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { PERIODS } from "../parts/period-lengths.ts";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";
 import { spanParameters } from "./history.ts";
 import { PeriodChoice, useChartPeriod } from "./period.tsx";
-import { PERIODS } from "./period-lengths.ts";
 import { RoomStrips } from "./room-strips.tsx";
 import { SpaceNote } from "./space-note.tsx";
 

@@ -10,6 +10,7 @@ import { Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { EmptyState, Loading } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
+import { PERIODS } from "../parts/period-lengths.ts";
 import { compareNames, type ReadingKind, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { Bands, useActivity } from "./activity.tsx";
@@ -25,7 +26,6 @@ import {
 } from "./history.ts";
 import type { ChartSpan } from "./office-time.ts";
 import { PeriodChoice, useChartPeriod } from "./period.tsx";
-import { PERIODS } from "./period-lengths.ts";
 import { SpaceNote } from "./space-note.tsx";
 import { WrongReadings } from "./wrong-readings.tsx";
 

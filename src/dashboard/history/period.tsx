@@ -1,4 +1,4 @@
-import { PERIODS } from "./period-lengths.ts";
+import { PERIODS } from "../parts/period-lengths.ts";
 import "./period.css";
 import { useMemo } from "preact/hooks";
 import { setQuery, useQuery } from "../browser/address.ts";

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { may, useUser } from "../connection/user.ts";
-import { toggleCounting } from "../devices/counting.tsx";
+import { toggleCounting } from "../forms/edit-device.ts";
 import { Form, useDocument } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";

@@ -5,7 +5,7 @@ import { channelOf, deviceOfSensor } from "#office/devices/shared/device-id";
 import { withQuery } from "../browser/address.ts";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { deviceHref, roomHref } from "../browser/route.ts";
-import { PERIODS } from "../history/period-lengths.ts";
+import { PERIODS } from "../parts/period-lengths.ts";
 
 /** A chart begins at least this long before its alert, to show what led to it. */
 const BEFORE_MS = 30 * MINUTE_MS;

@@ -12,7 +12,7 @@ import { compareLeakStates, readingsIn } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 
 /** Finds a sensor's latest state, however stale it is, and the Pi that wrote it last. */
-export function findLeakState({ replica }: NodeContext, sensor: string) {
+function findLeakState({ replica }: NodeContext, sensor: string) {
   const states = [...replica.origins()].flatMap(({ origin }) => {
     const entry = sampleTable.row(replica, origin, sensor)?.entry;
     const reading = entry && readingsIn(entry).find(({ kind }) => kind === "leak");

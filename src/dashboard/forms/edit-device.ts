@@ -1,0 +1,26 @@
+import { patchBetween } from "#base/settings/values";
+import type { DeviceDetailsDocument, DeviceSettings } from "#office/devices/schemas";
+import { withCounting } from "#office/devices/shared/counting";
+import type { ReadingDocument } from "#office/rooms/schemas";
+import type { WriteResult } from "../connection/requests.ts";
+import { patchLatest } from "./patch-latest.ts";
+
+/** Applies an edit to the latest settings of a device, so that other people's changes are kept. */
+export function editDevice(
+  id: string,
+  edit: (settings: DeviceSettings) => DeviceSettings,
+): Promise<WriteResult> {
+  return patchLatest<DeviceDetailsDocument>(
+    `/v1/devices/${id}`,
+    ({ settings }) => settings && (patchBetween(settings, edit(settings)) ?? {}),
+  );
+}
+
+/** Reverses whether a reading counts, without affecting the other `channels` of its device. */
+export function toggleCounting(reading: ReadingDocument, channels: readonly string[]) {
+  const { device, channel, counts_for_room: counts } = reading;
+  return editDevice(device, (settings) => ({
+    ...settings,
+    counts_for_room: withCounting(settings.counts_for_room, { [channel]: !counts }, channels),
+  }));
+}
