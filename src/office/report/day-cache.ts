@@ -23,12 +23,9 @@ import { OFFICE, type Terms } from "./terms.ts";
 
 const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
 const DAY_MINUTES = 1_440;
-const runs = v.pipe(
-  v.array(v.tuple([count(DAY_MINUTES), count(0xffff)])),
-  v.check((all) => all.every(([end], at) => end > (all[at - 1]?.[0] ?? 0))),
-);
+const FLAGS_MAX = 0xffff;
 const savedRoom = v.object({
-  runs,
+  runs: v.custom<RoomDay["runs"]>(areRuns),
   wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
   temperatures: v.pipe(v.array(temperaturePartSchema), v.maxLength(2)),
   /** A hash of the terms that it was computed with. */
@@ -173,6 +170,21 @@ export class DayCache {
     if (this.isStopped)
       throw new Refused(503, "This Pi is shutting down. Try again in a moment, or use another Pi.");
   }
+}
+
+/** A month of 300 rooms has a million runs, and a nested schema takes too long for them. */
+function areRuns(runs: unknown): boolean {
+  const isWithin = (number: number, min: number, max: number) =>
+    Number.isInteger(number) && number >= min && number <= max;
+  if (!Array.isArray(runs)) return false;
+
+  let minute = 0;
+  for (const run of runs) {
+    if (!Array.isArray(run) || run.length !== 2) return false;
+    if (!isWithin(run[0], minute + 1, DAY_MINUTES) || !isWithin(run[1], 0, FLAGS_MAX)) return false;
+    minute = run[0];
+  }
+  return true;
 }
 
 /** Undefined if the text is no day, or one that ends at another time. */
