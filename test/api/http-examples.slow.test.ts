@@ -83,7 +83,8 @@ function isExpected(request: string, { status, body }: Reply): boolean {
   if (request.includes("{reporter}")) return /no reporter with this name/.test(body);
 
   // These examples name things that this node does not have.
-  const mayBeMissing = /\{(id|pi|name|mac|subnet|sha256)\}|\/v1\/me(\/request)?$/.test(request);
+  const mayBeMissing =
+    /\{(id|pi|name|mac|subnet|sha256|alert|episode)\}|\/v1\/me(\/request)?$/.test(request);
   return (status >= 200 && status < 300) || (mayBeMissing && status === 404);
 }
 

@@ -29,13 +29,13 @@ export const resolvedAlertSchema = v.object({
 });
 export type ResolvedAlertDocument = v.InferOutput<typeof resolvedAlertSchema>;
 
-export const silenceBody = v.strictObject({
-  for: described(
-    v.pipe(durationText("1min", "365d"), v.examples(["4h"])),
-    "How long to pause the alert's notifications.",
-  ),
-  note: optionalField(silenceNote, "The reason, for the other administrators."),
-});
+export const silenceBody = v.pipe(
+  v.strictObject({
+    for: described(durationText("1min", "365d"), "How long to pause the alert's notifications."),
+    note: optionalField(silenceNote, "The reason, for the other administrators."),
+  }),
+  v.examples([{ for: "4h", note: "The plumber is on the way" }]),
+);
 
 export const silenceSchema = v.object({
   alert: described(v.string(), "The ID of the silenced alert."),
