@@ -55,6 +55,8 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
   const alerts = {
     list: () => office.problems.map((one) => ({ started_at: "", silenced_until: null, ...one })),
     listRecent: () => [],
+    findResolved: () => undefined,
+    isStillWatched: () => true,
     subject: (kind: string, id: string) => {
       const seen = office.seen.find(({ subject }) => subject.kind === kind && subject.id === id);
       return seen && { ...seen, canTell: () => office.canTell };

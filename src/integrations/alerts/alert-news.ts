@@ -6,7 +6,7 @@ import { isOfType } from "#base/problems/fault";
 import type { Severity } from "#base/problems/order";
 import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
-import { DAY_MS, type Millis, SECOND_MS } from "#base/time/time";
+import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
 import { type AnnouncerRole, fitting, type News, type NewsSource } from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
@@ -23,6 +23,8 @@ const CALM_MS = 90 * SECOND_MS;
 const FAILOVER_MS = 30 * SECOND_MS;
 /** Each time a problem returns within a day, it must be gone this many times longer. */
 const FLAPPING_FACTOR = 5;
+/** A critical alert that returns after this long is always sent again. */
+const CRITICAL_CALM_MS_MAX = 5 * MINUTE_MS;
 
 /** Lists the present alerts. A Pi on standby doesn't run the checks of rooms. */
 export type AlertSource = (role: AnnouncerRole) => readonly AlertDocument[];
@@ -51,6 +53,8 @@ export class AlertNews implements NewsSource {
   private listed: ReadonlyMap<string, AlertDocument> = new Map();
   private timed: readonly TimedProblem[] = [];
   private sendable: readonly AlertDocument[] = [];
+  /** Critical alerts wait here until they are delivered, even if they are resolved meanwhile. */
+  private readonly undelivered = new Map<string, { alert: AlertDocument; sinceMs: Millis }>();
 
   constructor(
     private readonly context: IntegrationContext,
@@ -62,10 +66,12 @@ export class AlertNews implements NewsSource {
   }
 
   watch(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
-    const present = this.listAlerts(role);
-    this.listed = new Map([...present, ...this.findMissed()].map((one) => [one.id, one]));
+    const waiting = [...this.undelivered.values()].map(({ alert }) => alert);
+    const alerts = [...waiting, ...this.listAlerts(role), ...this.findMissed()];
+    this.listed = new Map(alerts.map((one) => [one.id, one]));
     this.sendable = [...this.listed.values()].filter((one) => this.mayTell(one));
     this.remember(told, nowMs);
+    if (this.severity === "critical") this.keepUndelivered(told, nowMs);
     this.timed = this.episodes.update(this.sendable, nowMs);
 
     const isVisible = (topic: string) =>
@@ -152,6 +158,17 @@ export class AlertNews implements NewsSource {
     this.told = told;
   }
 
+  /** The wait is limited, because a Pi that was cut off may have missed another Pi's delivery. */
+  private keepUndelivered(told: readonly string[], nowMs: Millis): void {
+    const before = new Map(this.undelivered);
+    this.undelivered.clear();
+
+    for (const alert of this.sendable.filter(({ id }) => !told.includes(id))) {
+      const sinceMs = before.get(alert.id)?.sinceMs ?? nowMs;
+      if (nowMs - sinceMs < DAY_MS) this.undelivered.set(alert.id, { alert, sinceMs });
+    }
+  }
+
   private noteRecoveries(told: readonly string[], nowMs: Millis): void {
     const { recovered, episodes } = this;
     for (const [topic, sinceMs] of this.goneSince) {
@@ -190,16 +207,19 @@ export class AlertNews implements NewsSource {
 
   /** The missing topics of which this Pi can tell that they are over. */
   private endedAmong(missing: readonly string[]): ReadonlyMap<string, EndedProblem> {
+    const { alerts } = this.context.services;
     const ended = new Map<string, EndedProblem>();
     for (const topic of missing) {
       const { kind, id, type } = partsOfProblemId(topic);
-      const state = this.context.services.alerts.subject(kind, id);
+      const state = alerts.subject(kind, id);
       if (state !== undefined && !state.canTell(type)) continue;
 
-      const last = this.past.get(topic)?.last;
+      const last = this.past.get(topic)?.last ?? alerts.findResolved(topic);
       const { subject, room = "" } = state ?? last ?? {};
       const { text = type, figures = {} } = last ?? {};
-      ended.set(topic, { type, subject, room, text, figures, isRemoved: state === undefined });
+      const isUnwatched = last?.type === "rule" && !alerts.isStillWatched(last);
+      const isRemoved = state === undefined || isUnwatched;
+      ended.set(topic, { type, subject, room, text, figures, isRemoved });
     }
     return ended;
   }
@@ -207,6 +227,8 @@ export class AlertNews implements NewsSource {
   private calmMs(topic: string): Millis {
     const returns = Math.max(0, (this.past.get(topic)?.times ?? 0) - 1);
     const usualMs = Math.min(DAY_MS, CALM_MS * FLAPPING_FACTOR ** returns);
+    if (this.severity === "critical") return Math.min(usualMs, CRITICAL_CALM_MS_MAX);
+
     // Its episode is forgotten after that time.
     return this.episodes.isUnsteady(topic) ? Math.max(usualMs, UNSTEADY_MS) : usualMs;
   }

@@ -71,12 +71,11 @@ export class AlertText {
 
   private endOf({ type, subject, text, figures, isRemoved }: EndedProblem): string {
     const { t, language } = this;
-    if (isRemoved || subject === undefined) return t("removed");
-
-    if (type === "rule") {
-      if (figures.say === undefined) return t("cleared");
-      return t("over", { title: withoutFullStop(String(figures.say)) });
+    if (type === "rule" && figures.say !== undefined) {
+      return t(isRemoved ? "unwatched" : "over", { title: withoutFullStop(String(figures.say)) });
     }
+    if (isRemoved || subject === undefined) return t("removed");
+    if (type === "rule") return t("cleared");
 
     const usual = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
     if (usual !== undefined) return t(usual);

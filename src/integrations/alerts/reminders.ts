@@ -1,8 +1,7 @@
 // Repeats a critical alert every four hours, until it is resolved or silenced.
 //
-// The time since an alert's start is divided into rounds of four hours. Next to the alert's ID, the
-// destination's record has a mark with the last round in which the alert was sent. The record is
-// replicated, so a restart or a failover neither repeats nor postpones a reminder.
+// Next to the alert's ID, the destination's record has a mark with the time of the next reminder.
+// The record is replicated, so a restart or a failover neither repeats nor postpones a reminder.
 
 import { hashOf } from "#base/text/room-name";
 import { HOUR_MS, type Millis } from "#base/time/time";
@@ -13,7 +12,7 @@ import type { AlertNews } from "./alert-news.ts";
 import { AlertText } from "./alert-text.ts";
 
 const REPEAT_MS = 4 * HOUR_MS;
-const MARK = "round/";
+const MARK = "reminder/";
 
 export function isReminderMark(topic: string): boolean {
   return topic.startsWith(MARK);
@@ -36,23 +35,21 @@ export class Reminders implements NewsSource {
     const begun = this.news.listSendable().filter(({ id }) => news.begun.includes(id));
     return {
       ...news,
-      begun: [...news.begun, ...begun.map((alert) => this.markOf(alert))],
+      begun: [...news.begun, ...begun.map((alert) => this.markOf(alert, told))],
       ended: [...news.ended, ...news.ended.flatMap((id) => findMarks(told, id))],
     };
   }
 
   private remind(told: readonly string[]): News | undefined {
-    const due = this.news.listSendable().filter((alert) => {
-      const rounds = findMarks(told, alert.id).map((mark) => Number(mark.split("/").at(-1)));
-      const round = this.roundOf(alert);
-      return told.includes(alert.id) && round > 0 && !rounds.includes(round);
-    });
+    const due = this.news
+      .listSendable()
+      .filter((alert) => told.includes(alert.id) && !told.includes(this.markOf(alert, told)));
     if (due.length === 0) return undefined;
 
     // A reminder whose mark doesn't fit into the record would be sent again and again.
     const ended = due.flatMap(({ id }) => findMarks(told, id));
     const kept = told.filter((topic) => !ended.includes(topic));
-    const marks = due.map((alert) => this.markOf(alert));
+    const marks = due.map((alert) => this.markOf(alert, told));
     const begun = fitting(kept, marks);
     if (begun.length === 0) return undefined;
 
@@ -64,13 +61,19 @@ export class Reminders implements NewsSource {
     return { begun, ended, content };
   }
 
-  private roundOf({ started_at }: AlertDocument): number {
-    const nowMs = this.context.services.nodes.time.nowMs();
-    return Math.max(0, Math.floor((nowMs - Date.parse(started_at)) / REPEAT_MS));
-  }
+  /**
+   * Returns the mark that an alert should have now. An existing mark sets the rhythm, because a
+   * sensor that dries for a moment gives its alert a new start time.
+   */
+  private markOf({ id, started_at }: AlertDocument, told: readonly string[]): string {
+    const [mark] = findMarks(told, id).toSorted();
+    const dueMs = Number(mark?.split("/").at(-1)) || Date.parse(started_at) + REPEAT_MS;
+    const lateMs = this.context.services.nodes.time.nowMs() - dueMs;
 
-  private markOf(alert: AlertDocument): string {
-    return `${MARK}${hashOf(alert.id)}/${this.roundOf(alert)}`;
+    // The Pis' clocks differ a little, so only a clock that was set far back moves a mark back.
+    const isWaiting = lateMs < 0 && lateMs > -2 * REPEAT_MS;
+    const rounds = isWaiting ? 0 : Math.floor(lateMs / REPEAT_MS) + 1;
+    return `${MARK}${hashOf(id)}/${dueMs + rounds * REPEAT_MS}`;
   }
 }
 

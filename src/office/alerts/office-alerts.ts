@@ -22,6 +22,7 @@ import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { roomProblems } from "../thermostats/room-problems.ts";
 import { withNames } from "./figure-names.ts";
+import { resolvedEpisodes } from "./history/episodes.ts";
 import { AlertRecorder } from "./history/recorder.ts";
 import { RuleWatch } from "./rules/rule-watch.ts";
 import type { AlertDocument } from "./schemas.ts";
@@ -95,6 +96,16 @@ export class Alerts implements Service {
     return [...this.recent.values()].flatMap(({ alert, firingMs }) =>
       this.describe([alert]).map((described) => ({ alert: described, firingMs })),
     );
+  }
+
+  /** Returns the last alert with this ID in the history. */
+  findResolved(id: string): Problem | undefined {
+    return resolvedEpisodes(this.context.replica).find(({ alert }) => alert.id === id)?.alert;
+  }
+
+  /** See `RuleWatch.isStillWatched`. */
+  isStillWatched(alert: Problem): boolean {
+    return this.rules.isStillWatched(alert);
   }
 
   /** See `RuleWatch.hasBreach`. */

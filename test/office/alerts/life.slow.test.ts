@@ -92,8 +92,12 @@ test("a critical alert is repeated every four hours, unless it is silenced", asy
   pi.measure(1, SINK);
   assert.deepEqual(await after(9), [LEAK]);
 
+  // Neither a dry moment nor a failover postpones the reminder.
+  pi.measure(0, SINK);
+  assert.deepEqual(await after(1), []);
+  pi.measure(1, SINK);
   sender.kill();
-  assert.deepEqual(await after(230), []);
+  assert.deepEqual(await after(229), []);
   assert.deepEqual(await after(2), [REMINDER]);
 
   await pi.call(`PUT /v1/silences/${encodeURIComponent(LEAK_ID)}`, { for: "250min" });
@@ -113,6 +117,31 @@ test("a short leak is still sent if the sender has just lost power", async (cont
 
   assert.deepEqual(await after(0.9), [LEAK]);
   assert.deepEqual(await after(3), [ALL_CLEAR]);
+});
+
+test("a leak that dries while the destination is down is sent afterwards", async (context) => {
+  const { nodes, after } = await officeOf(context, 1, ["critical"]);
+  const [node] = nodes;
+  node.sends = Array(1_000).fill({ outcome: "later", reason: "no answer" });
+  for (const value of [1, 0]) {
+    node.pi.measure(value, SINK);
+    assert.deepEqual(await after(10), []);
+  }
+
+  node.sends = [];
+  assert.deepEqual(await after(10), [LEAK, ALL_CLEAR]);
+});
+
+test("a leak is sent each time it returns, and deleting its rule is no recovery", async (context) => {
+  const { nodes, after } = await officeOf(context, 1, ["critical"]);
+  const [{ pi }] = nodes;
+  for (const value of [1, 0, 1, 0, 1, 0, 1]) {
+    pi.measure(value, SINK);
+    assert.deepEqual(await after(6), [value ? LEAK : ALL_CLEAR]);
+  }
+
+  await pi.call("DELETE /v1/rules/leak");
+  assert.match(String(await after(2)), /^Resolved: .* The cause may still be there\.$/);
 });
 
 test("each moment of motion is noticed, but together they send one warning", async (context) => {

@@ -137,6 +137,25 @@ test("an open door only raises its own alert, and only while the office is close
   assert.deepEqual(await after(0.5), []);
 });
 
+test("a window that was last seen open raises a warning, until it is seen closed", async (context) => {
+  const window = READY_RULES["window-left-open"];
+  const { pi, after } = await startLab(context, { rules: { window }, week: HOLIDAY });
+  pi.measure(0, { kind: "contact", everyMs: 0 });
+  assert.deepEqual(await after(12), [window.say]);
+
+  pi.measure(1, { kind: "contact" });
+  assert.deepEqual(await after(0.1), []);
+});
+
+test("correcting a rule's limit ends its alert, even if the reading is stale", async (context) => {
+  const { pi, after } = await startLab(context, { rules: { overheating: { above: 18 } } });
+  pi.measure(22, { everyMs: SECOND_MS });
+  assert.deepEqual(await after(3), [READY_RULES.overheating.say]);
+
+  await pi.setOffice({ rules: { overheating: { above: 38 } } });
+  assert.deepEqual(await after(0.1), []);
+});
+
 test("a sensor that fails hides an info alert, but neither prevents nor ends a warning", async (context) => {
   const warning = { ...WARM, severity: "warning", for: "2min", say: "Too warm." };
   const { pi, after } = await startLab(context, { rules: { info: WARM, warning } });

@@ -7,7 +7,7 @@
 import { groupBy } from "#base/group-by";
 import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
-import type { Millis } from "#base/time/time";
+import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { Rule } from "#config/shared/rule";
 import { boundsOf, judge, type RoomFacts } from "../../control/rules.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
@@ -59,6 +59,8 @@ type WatchedSensor = Pick<ReadingView, "kind" | "sensorKey"> & {
 };
 
 const OPEN = { kind: "contact", below: 1, hysteresis: 0 } as const;
+/** A Pi that has just started gets this long to hear of a newer state than the one it saved. */
+const CATCH_UP_MS = MINUTE_MS;
 
 /** Picks the rules that raise alerts. An open door or window becomes a limit for contacts. */
 export function findAlertingRules(rules: readonly Rule[]): readonly AlertingRule[] {
@@ -111,7 +113,9 @@ export function evaluate(
   before: Breach | undefined,
   circumstances: Circumstances,
 ): Breach | undefined {
-  const measured = measureBreach(rule, readings, before, circumstances);
+  const measured =
+    measureBreach(rule, readings, before, circumstances) ??
+    recallContact(rule, readings, before, circumstances);
   if (measured) return { ...measured, state: findState(rule, measured.sinceMs, circumstances) };
   if (before === undefined || !isUnknown(rule, readings, before, circumstances)) return undefined;
 
@@ -148,6 +152,26 @@ function measureBreach(
   };
 }
 
+/**
+ * A contact may only report changes, so a window that was opened at lunch has a stale reading by
+ * closing time. For a warning or a critical alert, its last state still counts.
+ */
+function recallContact(
+  rule: AlertingRule,
+  readings: readonly ReadingView[],
+  before: Breach | undefined,
+  { nowMs, targets }: Circumstances,
+): Omit<Breach, "state"> | undefined {
+  if (rule.kind !== "contact" || rule.severity === "info") return undefined;
+
+  const last = readings.find(({ stale, value }) => stale && exceeds(rule, value, targets));
+  if (last === undefined) return undefined;
+
+  const { sensorKey, value } = last;
+  const sinceMs = before?.sinceMs ?? nowMs + CATCH_UP_MS;
+  return { sinceMs, value: Number(value), sensorKey, sensorCount: 1, isStale: true };
+}
+
 /** Whether a breach only seems to be over because a sensor has stopped reporting. */
 function isUnknown(
   rule: AlertingRule,
@@ -155,8 +179,14 @@ function isUnknown(
   before: Breach,
   { targets, isAwaited }: Circumstances,
 ): boolean {
+  // Someone may have corrected the rule's limit since the last reading.
+  const last = { kind: rule.kind, value: before.value, ageMs: 0, stale: false };
+  if (!judge(rule, { readings: [last], targets }, { lastedMs: 0, state: "active" })) return false;
+
   if (isAwaited(before.sensorKey)) return true;
   if (readings.length === 0) return false;
+  // Only an alert that has fired needs a fresh reading to show that a contact is closed.
+  if (rule.kind === "contact" && before.state === "pending") return false;
   if (readings.every(({ stale }) => stale)) return true;
 
   // A room's value drops when its hottest sensor fails, although nothing has cooled down.

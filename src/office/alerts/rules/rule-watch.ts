@@ -116,6 +116,15 @@ export class RuleWatch {
     return [...this.watched.values()].some(({ breaches }) => breaches.has(id));
   }
 
+  /** Whether the rule that raised an alert still exists, and checks that sensor in that room. */
+  isStillWatched({ room, figures }: Problem): boolean {
+    const readings = this.context.use(roomsFeature).readingsIn(room);
+    const own = readings.filter(({ sensorKey }) => sensorKey === figures.sensor);
+    return this.rules.some(
+      (rule) => (rule.room ?? room) === room && groupByAlert(rule, own).has(String(figures.rule)),
+    );
+  }
+
   private compare(entry: Entry): void {
     for (const reading of readingsIn(entry)) {
       const rules = this.rulesByKind.get(reading.kind);
