@@ -132,18 +132,23 @@ export class Terms {
    */
   during<T extends Term>(term: T, room: string, [fromMs, toMs]: Span): readonly TermSpan<T>[] {
     const noted = termChanges(this.context.replica).get(keyOf(term, room)) ?? [];
-    const changes = noted.flatMap((change) => {
+
+    // A large report calls this a hundred thousand times, and loops are much faster than `flatMap`.
+    const changes: { fromMs: Millis; value: TermValue<T> }[] = [];
+    for (const change of noted) {
       const value = valueIn(SCHEMAS[term])(change).value as TermValue<T> | undefined;
-      return value === undefined ? [] : [{ fromMs: change.fromMs, value }];
-    });
+      if (value !== undefined) changes.push({ fromMs: change.fromMs, value });
+    }
     if (term === "kinds") changes.unshift({ fromMs: 0, value: null as TermValue<T> });
     if (changes.length === 0) return [{ span: [fromMs, toMs], value: this.now(term, room) }];
 
-    return changes.flatMap((change, at) => {
+    const spans: TermSpan<T>[] = [];
+    for (const [at, change] of changes.entries()) {
       const startMs = at === 0 ? fromMs : Math.max(fromMs, change.fromMs);
       const endMs = Math.min(toMs, changes[at + 1]?.fromMs ?? toMs);
-      return startMs < endMs ? [{ span: [startMs, endMs] as const, value: change.value }] : [];
-    });
+      if (startMs < endMs) spans.push({ span: [startMs, endMs], value: change.value });
+    }
+    return spans;
   }
 
   /** The last value before a time, such as the end of a day. The present one if that is to come. */
