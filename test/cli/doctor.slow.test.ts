@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
 import { fault } from "#base/problems/fault";
-import { problemOf } from "#base/problems/problem";
+import { type Problem, problemOf } from "#base/problems/problem";
 import { pattern } from "../support/catalogue-texts.ts";
 import {
   fakeNode,
@@ -17,6 +17,7 @@ import {
   writeConfig,
 } from "../support/cli-harness.ts";
 import { sentenceOf } from "../support/problems.ts";
+import { asAlert } from "../support/rule-alerts.ts";
 
 interface Finding {
   readonly check: string;
@@ -87,12 +88,12 @@ test("doctor: fails for what stops the Pi, and warns of the office's other probl
     problemOf(fault("pi-offline"), atPi("c", "attic")),
     problemOf(fault("store-failing", { reason: "full" }), atPi("b", "hall")),
   ];
-  const doctor = async (own: readonly object[]) => {
+  const doctor = async (own: readonly Problem[]) => {
     const node = await fakeNode(context, {
       "/v1/health": { status: own.length === 0 ? "ok" : "degraded", problems: own },
       "/v1/node": { ...SELF, id: "a" },
       "/v1/nodes": [],
-      "/v1/alerts": [...own, ...others],
+      "/v1/alerts": [...own, ...others].map(asAlert),
     });
     return run(["doctor", "--config", config, "--node", node.url]);
   };
