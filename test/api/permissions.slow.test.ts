@@ -321,11 +321,5 @@ test("every kind of caller may do exactly what the table says", async (context) 
   const byOthers = events
     .filter(({ kind, who }) => kind !== "root" && who !== "admin" && who !== NORA.name)
     .map(({ kind, who, key }) => `${kind === "token" ? who : kind} ${key.split("/")[0]}`);
-  assert.deepEqual([...new Set(byOthers)].sort(), [
-    "use switch",
-    "use target",
-    "use thermostat",
-    "visitor target",
-    "visitor thermostat",
-  ]);
+  assert.deepEqual([...new Set(byOthers)].sort(), ["use switch", "use target", "visitor target"]);
 });

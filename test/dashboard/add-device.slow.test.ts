@@ -208,6 +208,19 @@ test("each device is removed again, and its Pi lets go of the pin", { skip }, as
   await waitForText(page.locator(".new-device"), /thermometer.*24\.0/);
 });
 
+test("a wired leak sensor is wet while its pin is low", { skip }, async () => {
+  await beginToAdd("Leak sensor", "Under the boiler");
+  await field("Room").fill("Cellar");
+  await pin(40).check();
+  await press("Save");
+  await isOnPageOf("Under the boiler");
+  await waitForText(values(), /Wet/);
+
+  await tab.show("#/");
+  await waitForText(page.locator(".room", { hasText: "Cellar" }), /Leak sensor\s+Wet/);
+  await screenshot(page, "leak-card");
+});
+
 test("the other choices store what was typed, and a conflict is shown at its field", {
   skip,
 }, async () => {
@@ -264,17 +277,4 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     { platform: "door_counter", pull: "up", pin_outside: 22, pin_inside: 23 },
     { platform: "ads1115", channel: 2, gain: 2.048 },
   ]);
-});
-
-test("a wired leak sensor is wet while its pin is low", { skip }, async () => {
-  await beginToAdd("Leak sensor", "Under the boiler");
-  await field("Room").fill("Cellar");
-  await pin(40).check();
-  await press("Save");
-  await isOnPageOf("Under the boiler");
-  await waitForText(values(), /Wet/);
-
-  await tab.show("#/");
-  await waitForText(page.locator(".room", { hasText: "Cellar" }), /Leak sensor\s+Wet/);
-  await screenshot(page, "leak-card");
 });

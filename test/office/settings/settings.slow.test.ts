@@ -56,7 +56,10 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   assert.match((await lab.cli("settings", "import", file)).stderr, /"smell" is not allowed/);
   assert.doesNotMatch(JSON.stringify((await shown(lab))?.values), /"below":21/, "all or nothing");
   await office.agreed();
-  assert.equal(Object.keys((await shown(hall))?.values.rules ?? {}).length, 500);
+  assert.equal(
+    Object.keys((await shown(hall))?.values.rules ?? {}).length,
+    500 + Object.keys(PROTECTIVE).length,
+  );
 
   const hasSecret = ({ plan: { data } }: NodeProcess) =>
     readdirSync(data)
