@@ -205,10 +205,10 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
   await week.test("Friday: the thief starts it in the office's network", async () => {
     await meeting.powerOn();
     await time.pass(2);
-    // He reads what is on the card, and changes only his own copy.
+    // The other Pis refuse the stolen Pi, so it learns of its removal and stops working.
     const set = await nora.runs(meeting, ["target", "lab", "28", "--data", meeting.data]);
-    assert.equal(set.code, 0);
-    await nora.reads(meeting, "", "1 of 4 Pis online", "Atelier", "Target 28.0°");
+    assert.equal(set.code, 1);
+    assert.match(set.stderr, /removed from/);
     await time.pass(2);
     await meeting.powerOff();
     // The meeting room keeps its devices, but gets none of the stolen Pi's readings.
