@@ -290,6 +290,17 @@ export const NEIGHBOUR_RULES: readonly Rule[] = [
     },
   },
   {
+    name: "a node that has never had a neighbour asks with JOIN, and not with NEIGHBOR",
+    source: JOIN,
+    broken: (step) => {
+      if (step.after.active.size > 0 || step.history.doneMs.has("change")) return undefined;
+
+      // If the answer to a JOIN was lost, a random walk can end at a node without neighbours.
+      const hasHeard = step.event.type === "message" || step.history.heardMs.size > 0;
+      return !hasHeard && sent(step, "neighbor").length > 0 ? "it sent NEIGHBOR" : undefined;
+    },
+  },
+  {
     name: "a node without neighbours joins through the first connection that opens",
     source: JOIN,
     on: ["connection-up"],

@@ -179,6 +179,12 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
     to: "void isExpected;",
   },
   {
+    name: "a starting node sends NEIGHBOR instead of JOIN",
+    file: "protocol/overlay/hyparview.ts",
+    from: '"joined" = "starting";',
+    to: '"joined" = "joined";',
+  },
+  {
     name: "no PRUNE is sent",
     file: "protocol/overlay/plumtree.ts",
     from: "if (count < this.parameters.pruneAfter || early) return [];",

@@ -14,9 +14,10 @@ import { AddressBook, type Chooser, Views } from "./views.ts";
 
 /**
  * Why we asked a peer to become a neighbour. If the peer accepts while our active view is full, we
- * evict another neighbour, unless the purpose was "fill".
+ * evict another neighbour, unless the purpose was "fill". With "contact", we haven't asked yet,
+ * because a starting node is still dialling the peers through which it could join.
  */
-type Purpose = "join" | "fill" | "walk" | "probe";
+type Purpose = "contact" | "join" | "fill" | "walk" | "probe";
 
 interface Request {
   readonly purpose: Purpose;
@@ -50,15 +51,7 @@ const PROBES_TO_DOUBLE = 75;
  * 3. A node with too few neighbours never stops looking for more. It retries with backoff and
  *    jitter.
  *
- * The implementation differs from the paper in these ways:
- *
- * - Every request is answered, so that active views stay symmetric.
- * - Keep-alives repair connections that only one side has in its active view.
- * - Evictions that other nodes' requests cause are rate-limited.
- * - Shuffles and refused requests back off until the neighbours change.
- * - `AddressBook` remembers more peers than the passive view does.
- * - Nodes that have long been silent, or that we have never heard from, are probed so that a
- *   network partition heals.
+ * docs/internals/papers.md compares each step with the paper, and explains the differences.
  */
 export class Hyparview {
   readonly views: Views;
@@ -66,6 +59,8 @@ export class Hyparview {
   readonly outbox = new Outbox();
   private readonly requests = new Map<NodeId, Request>();
   readonly keepAlives = new KeepAlive();
+  /** A node is starting until it has its first neighbour, and until then it only sends JOIN. */
+  private phase: "starting" | "joined" = "starting";
   private shuffledIds: readonly NodeId[] = [];
   private readonly forcedEvictions = new TokenBucket(1, FORCED_EVICTIONS_MAX);
   private maintainAtMs: Millis = 0;
@@ -100,6 +95,7 @@ export class Hyparview {
     this.outbox.connectionUp(peer, nowMs);
     const isExpected = this.requests.has(peer.id) || this.views.active.has(peer.id);
     if (!isExpected && this.views.active.size === 0) this.requestNeighbor(peer, "join", nowMs);
+    if (this.requests.get(peer.id)?.purpose === "contact") this.joinThrough(peer, nowMs);
     return this.takeEffects();
   }
 
@@ -115,9 +111,14 @@ export class Hyparview {
   }
 
   dialFailed(id: NodeId, nowMs: Millis): readonly OverlayEffect[] {
-    this.requests.delete(id);
+    // Try the next peer of the passive view immediately. This can't become a tight loop on a node
+    // without a network, because each peer that fails either leaves that view or is backed off.
+    const wasRequested = this.requests.delete(id);
+    if (wasRequested && this.views.passive.has(id)) this.maintainAtMs = nowMs;
+
     this.outbox.dialFailed(id);
-    if (!this.views.isPassiveHalfEmpty) this.views.removePassive(id);
+    const canBackOff = this.addressBook.get(id) !== undefined;
+    if (!this.views.isPassiveHalfEmpty || !canBackOff) this.views.removePassive(id);
     this.addressBook.failed(id, nowMs);
     return this.takeEffects();
   }
@@ -312,6 +313,8 @@ export class Hyparview {
   private fill(nowMs: Millis): void {
     const { activeMin, activeMax } = this.parameters;
     let wanted = Math.min(activeMin, activeMax) - this.views.active.size - this.requests.size;
+    // Once we have joined, the contacts that are still being dialled won't be asked.
+    if (this.phase === "joined") wanted += this.countRequests("contact");
     if (wanted <= 0) return;
     const mayTry = (id: NodeId) =>
       this.addressBook.mayTry(id, nowMs) && !this.requests.has(id) && !this.views.active.has(id);
@@ -324,7 +327,7 @@ export class Hyparview {
       if (!mayTry(peer.id) || introduced.has(introducer)) continue;
       introduced.add(introducer);
       wanted -= 1;
-      this.requestNeighbor(peer, "fill", nowMs);
+      this.approach(peer, "fill", nowMs);
     }
     if (this.views.active.size > 0 || this.requests.size > 0) return;
     const known = this.addressBook.all().filter(({ id }) => mayTry(id));
@@ -332,7 +335,34 @@ export class Hyparview {
       known.map(({ id }) => id),
       nowMs,
     );
-    if (peer !== undefined) this.requestNeighbor(peer, "fill", nowMs);
+    if (peer !== undefined) this.approach(peer, "fill", nowMs);
+  }
+
+  /**
+   * Asks a peer of our own choice to become a neighbour. A starting node only dials the peer. It
+   * dials several at once, because any of them may be switched off, and joins through the first one
+   * that answers.
+   */
+  private approach(peer: Peer, purpose: "fill" | "probe", nowMs: Millis): void {
+    if (this.phase === "joined") return this.requestNeighbor(peer, purpose, nowMs);
+    if (this.requests.has(peer.id)) return;
+    if (this.outbox.peer(peer.id) !== undefined) return this.joinThrough(peer, nowMs);
+
+    const deadlineMs = nowMs + this.parameters.requestMs;
+    this.requests.set(peer.id, { purpose: "contact", deadlineMs });
+    this.outbox.dial(this.addressBook.get(peer.id) ?? peer);
+  }
+
+  /** Sends JOIN to a connected peer, unless another peer has answered our dial sooner. */
+  private joinThrough(contact: Peer, nowMs: Millis): void {
+    this.requests.delete(contact.id);
+
+    if (this.phase === "joined" || this.countRequests("join") > 0) return;
+    this.requestNeighbor(contact, "join", nowMs);
+  }
+
+  private countRequests(purpose: Purpose): number {
+    return [...this.requests.values()].filter((request) => request.purpose === purpose).length;
   }
 
   /**
@@ -351,7 +381,7 @@ export class Hyparview {
     const unheard = this.failedProbes % 2 === 0 ? this.unheardPeers(nowMs) : [];
     const candidates = unheard.length > 0 ? unheard : lost;
     const peer = this.addressBook.takeLeastRecentlyTried(candidates, nowMs);
-    if (peer !== undefined) this.requestNeighbor(peer, "probe", nowMs);
+    if (peer !== undefined) this.approach(peer, "probe", nowMs);
   }
 
   /**
@@ -429,6 +459,7 @@ export class Hyparview {
   private addActive(peer: Peer, chosenBy: Chooser, nowMs: Millis): void {
     if (this.views.active.has(peer.id)) return;
     this.views.activate(peer, chosenBy, nowMs);
+    this.phase = "joined";
     this.quietMs = 0;
     this.outbox.add({ type: "neighbor-up", peer: peer.id });
   }
@@ -594,10 +625,18 @@ class Outbox {
       this.sendNow(peer.id, message, nowMs);
       return;
     }
+
+    this.dial(peer);
     const queue = this.waiting.get(peer.id) ?? [];
-    if (queue.length >= WAITING_MAX) return;
-    this.waiting.set(peer.id, [...queue, message]);
-    if (queue.length === 0) this.add({ type: "dial", peer: peer });
+    if (queue.length < WAITING_MAX) queue.push(message);
+  }
+
+  /** Opens a connection to a peer that has none, unless one is already opening. */
+  dial(peer: Peer): void {
+    if (this.waiting.has(peer.id)) return;
+
+    this.waiting.set(peer.id, []);
+    this.add({ type: "dial", peer });
   }
 
   add(effect: OverlayEffect): void {

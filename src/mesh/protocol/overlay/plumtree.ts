@@ -46,17 +46,8 @@ export interface BroadcastSource {
  * writers share. Every neighbour is either eager or lazy, never both. The replica's version vectors
  * record which entries are known, so we don't need a list of received message IDs.
  *
- * The implementation differs from the paper in these ways:
- *
- * - We only send PRUNE once a peer has sent `pruneAfter` more duplicates than new entries, at most
- *   once per `pruneMs`, and never to the last eager peer. With many simultaneous writers, all nodes
- *   on a cycle would otherwise prune it, and the tree would fall apart.
- * - For the same reason, we don't use hop counts to optimise the tree. Riak removed this
- *   optimisation too.
- * - The delay before a GRAFT grows with the tree's recent lag. Repairing an intact tree causes
- *   duplicates, which cause PRUNEs, so the tree would never stabilise.
- * - Announcements are sent in batches.
- * - When an eager neighbour goes down, its neighbours repair the tree immediately.
+ * docs/internals/papers.md compares each step with the paper, and explains the differences. Most of
+ * them keep the tree from falling apart when many nodes write at the same time.
  */
 export class Plumtree {
   readonly eager = new Set<NodeId>();
