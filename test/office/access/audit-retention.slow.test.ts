@@ -68,27 +68,27 @@ test("busy scripts and large imports don't erase what people did", async (contex
   });
 
   const stored = listStoredEvents(pi.context.replica);
-  for (const full of ["others", "administrators", "bulk", "sign-ins"] as const) {
+  for (const full of ["routine", "administration", "bulk", "sign-ins"] as const) {
     assert.equal(stored.filter(({ category }) => category === full).length, AUDIT_LIMITS[full]);
   }
 });
 
-test("the changes behind current values stay listed, up to 500 after an import", async (context) => {
+test("the changes behind current values stay listed, up to 600 after an import", async (context) => {
   const pi = await onePi(context);
-  const rooms = Array.from({ length: 510 }, (_, at) => roomTable.change(`room-${at}`, {}));
+  const rooms = Array.from({ length: 610 }, (_, at) => roomTable.change(`room-${at}`, {}));
   await pi.call(SET_TARGET, { value: 21 }, { from: "machine" });
 
   await pi.change(rooms.slice(0, 150));
   assert.equal((await readSentences(pi)).length, 151);
 
   await pi.change(rooms.slice(150));
-  assert.equal((await readSentences(pi)).length, 501);
+  assert.equal((await readSentences(pi)).length, 601);
 });
 
 test("the limits apply to all Pis together", async (context) => {
   const { office, lab } = await twoPis(context);
   for (const pi of office.pis) {
-    await repeat(AUDIT_LIMITS.others, () => pi.call(SET_TARGET, { value: 21 }));
+    await repeat(AUDIT_LIMITS.routine, () => pi.call(SET_TARGET, { value: 21 }));
     await agreed(office);
   }
   await office.run(2 * MINUTE_MS);
@@ -98,7 +98,7 @@ test("the limits apply to all Pis together", async (context) => {
   );
   assert.deepEqual(
     targets.map(({ piName }) => piName),
-    Array(AUDIT_LIMITS.others).fill("hall-pi"),
+    Array(AUDIT_LIMITS.routine).fill("hall-pi"),
   );
 });
 

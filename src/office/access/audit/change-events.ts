@@ -47,7 +47,7 @@ export function describeChanges(
     .filter(({ table: { log } }) => log !== "never" && (isAdministrator || log !== "without key"))
     .map(
       ({ table, key, value, before }): AuditEvent => ({
-        category: isAdministrator ? categorise(key) : "others",
+        category: isAdministrator ? categorise(key) : "routine",
         key: table.log === "without key" ? table.name : key,
         wallMs: table.winner(context.replica, key)?.wallMs ?? officeNowMs(context),
         author,
@@ -58,7 +58,7 @@ export function describeChanges(
       }),
     );
 
-  const isOrdinary = ({ category }: AuditEvent) => category === "administrators";
+  const isOrdinary = ({ category }: AuditEvent) => category === "administration";
   if (events.filter(isOrdinary).length <= SINGLE_CHANGES_MAX) return events;
 
   return events.map((event) => (isOrdinary(event) ? { ...event, category: "bulk" } : event));
@@ -67,7 +67,7 @@ export function describeChanges(
 /** Returns the category of an administrator's change to an entry key. */
 export function categorise(key: string): AuditCategory {
   if (ACCESS_KEYS.some((start) => key.startsWith(start))) return "access";
-  return ROUTINE_KEYS.some((start) => key.startsWith(start)) ? "others" : "administrators";
+  return ROUTINE_KEYS.some((start) => key.startsWith(start)) ? "routine" : "administration";
 }
 
 /** Returns the part of a value that the log may show, as JSON. It never shows a private value. */

@@ -11,11 +11,8 @@ import { isIpAddress } from "../../network/shared/visitor-address.ts";
 import { nodeName } from "../../nodes/nodes.ts";
 import type { AuditEventDocument } from "../schemas.ts";
 import { categorise, NO_VALUE, serialiseValue } from "./change-events.ts";
-import { type RecordedEvent, selectRetained } from "./retention.ts";
+import { type RecordedEvent, selectNewest, selectRetained } from "./retention.ts";
 import { listStoredEvents } from "./tables.ts";
-
-/** The number of current values without an event that are listed in each category. */
-const UNRECORDED_MAX = 400;
 
 type ListedEvent = Omit<RecordedEvent, "category" | "holder">;
 
@@ -35,8 +32,8 @@ export function readAuditLog({ mesh, replica }: NodeContext): AuditEventDocument
       return { pi: by, count: 0, key, wallMs, author, value: serialiseValue(table, key, value) };
     }),
   );
-  const categories = groupBy(unrecorded.sort(byTime), ({ key }) => categorise(key));
-  const newest = [...categories.values()].flatMap((events) => events.slice(0, UNRECORDED_MAX));
+  const categories = groupBy(unrecorded, ({ key }) => categorise(key));
+  const newest = [...categories.values()].flatMap(selectNewest);
 
   return [...recorded, ...newest].sort(byTime).map((event) => documentOf(event, replica));
 }

@@ -4,6 +4,7 @@
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
+import { isAuthenticated } from "#feature/author";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 
@@ -15,15 +16,22 @@ export const AUDIT_LIMITS = {
   /** Accounts, API tokens, join codes, removed Pis and the settings of the Access page. */
   access: 300,
   /** Everything else that administrators do, unless it belongs to one of the categories below. */
-  administrators: 500,
+  administration: 500,
   /** The details of requests that change many things at once, such as imports. */
   bulk: 100,
   "sign-ins": 150,
   "failed-sign-ins": 50,
   /** Targets and switching, and all changes by callers who aren't administrators. */
-  others: 150,
+  routine: 150,
 };
-export type AuditCategory = keyof typeof AUDIT_LIMITS;
+
+/** The categories of version 0.5.0. They get no new events, so an upgrade displaces nothing. */
+export const CLOSED_CATEGORIES = ["administrators", "others"] as const;
+type ClosedCategory = (typeof CLOSED_CATEGORIES)[number];
+export type AuditCategory = keyof typeof AUDIT_LIMITS | ClosedCategory;
+
+/** Version 0.5.0 listed this many events of authenticated authors, and as many of all others. */
+export const NEWEST_MAX = 500;
 
 /** An event counts once more for each time that its values have this many characters. */
 const VALUE_LENGTH_PER_EVENT = 400;
@@ -34,7 +42,7 @@ export interface AuditEvent {
   readonly category: AuditCategory;
   /** The entry key of what was changed, or `action/NAME` for an action. */
   readonly key: string;
-  /** In Unix milliseconds. It is shown and sorted, but doesn't decide what is kept. */
+  /** In Unix milliseconds. It only decides what is kept in the closed categories. */
   readonly wallMs: Millis;
   readonly author: Attribution;
   /** The IP address that the request came from. */
@@ -72,8 +80,23 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
   const distinct = new Map(newestFirst.map((event) => [identifyEvent(event), event]));
 
   return [...groupBy(distinct.values(), ({ category }) => category)].flatMap(([category, all]) =>
-    shareFairly(all, AUDIT_LIMITS[category]),
+    isClosed(category) ? selectNewest(all) : shareFairly(all, AUDIT_LIMITS[category]),
   );
+}
+
+function isClosed(category: AuditCategory): category is ClosedCategory {
+  return CLOSED_CATEGORIES.some((closed) => closed === category);
+}
+
+/** Selects events that have no Lamport clock by their time, in the same way as version 0.5.0. */
+export function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "author">>(
+  events: readonly E[],
+): E[] {
+  const newestFirst = events.toSorted(
+    (left, right) => right.wallMs - left.wallMs || compareTexts(left.pi, right.pi),
+  );
+  const groups = groupBy(newestFirst, ({ author }) => isAuthenticated(author));
+  return [...groups.values()].flatMap((group) => group.slice(0, NEWEST_MAX));
 }
 
 /**

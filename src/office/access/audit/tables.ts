@@ -14,7 +14,9 @@ import { nodeName } from "../../nodes/nodes.ts";
 import {
   AUDIT_LIMITS,
   type AuditCategory,
+  CLOSED_CATEGORIES,
   identifyEvent,
+  NEWEST_MAX,
   type RecordedEvent,
   selectRetained,
 } from "./retention.ts";
@@ -23,7 +25,7 @@ import {
 export const AUDIT_VALUE_BYTES_MAX = 3_072;
 export const ADDRESS_BYTES_MAX = 64;
 const PI_NAME_BYTES_MAX = 256;
-const SLOTS = Math.max(...Object.values(AUDIT_LIMITS));
+const SLOTS = Math.max(...Object.values(AUDIT_LIMITS), 2 * NEWEST_MAX);
 /** When all Pis learn of a removal at once, they make about this many copies together. */
 const COPIES_MAX = 1_000;
 const COPYING_PIS_MIN = 2;
@@ -32,7 +34,7 @@ const COPYING_PIS_MIN = 2;
 export const auditTable = singleWriterTable({
   name: "audit",
   key: keyOfParts({
-    category: wordKey(Object.keys(AUDIT_LIMITS) as AuditCategory[]),
+    category: wordKey([...Object.keys(AUDIT_LIMITS), ...CLOSED_CATEGORIES] as AuditCategory[]),
     slot: numberKey(SLOTS - 1),
   }),
   record: record({

@@ -61,7 +61,7 @@ export function recordEvents(
 
     for (const event of placed) {
       // Durable writes have the larger quota, so they still fit when readings have filled a Pi.
-      auditTable.set(context, event, event, event.category === "others" ? "batched" : "durable");
+      auditTable.set(context, event, event, event.category === "routine" ? "batched" : "durable");
     }
   });
   return placed;
@@ -80,7 +80,7 @@ export function recordAction(
   action: AuditedAction,
   details?: ActionDetails,
 ): void {
-  const category = ACTION_CATEGORIES[action] ?? "administrators";
+  const category = ACTION_CATEGORIES[action] ?? "administration";
   const value = details && JSON.stringify(details);
   const wallMs = Math.floor(officeWallMs(context));
   recordEvents(context, [{ ...by, category, key: `action/${action}`, wallMs, value }]);
