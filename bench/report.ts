@@ -71,7 +71,7 @@ export interface Results {
   readonly goals: Goal[];
   readonly cells: Cell[];
   readonly problems: { readonly section: string; readonly problem: string }[];
-  /** The results that another checkout had at the same moment. */
+  /** The results that another checkout had at the same moment, or right afterwards. */
   readonly beside?: { readonly name: string; readonly goals: Goal[]; readonly cells: Cell[] };
 }
 
@@ -125,7 +125,11 @@ export function reportColumn(
   column: string,
   values: Readonly<Record<string, Cell["value"]>>,
 ): void {
-  for (const [row, value] of Object.entries(values)) send({ cell: { table, row, column, value } });
+  for (const [row, measured] of Object.entries(values)) {
+    // The median of no samples is NaN, which JSON would turn into null.
+    const isMissing = typeof measured === "number" && !Number.isFinite(measured);
+    send({ cell: { table, row, column, value: isMissing ? "-" : measured } });
+  }
 }
 
 /** Three digits, or all digits before the point. */
