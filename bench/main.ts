@@ -31,9 +31,12 @@ ${LIST.join("\n")}
   --bluetooth 0     how many of Watercooler's 500 devices use Bluetooth instead of MQTT
   --share 20        the percent of a core that each Pi gets in "restart"; with 100, that section
                     measures how soon all values are fresh
+  --nodes 30        the number of nodes in "real-nodes"; each needs about 120 MiB of memory
+  --rounds 3        how often "real-nodes" repeats the partition and the loss of 80 % of the nodes
   --profile FOLDER  after each measurement, writes there where the node's processor time goes
   --beside FOLDER   runs each section in that other checkout too, at the same moment, and prints
                     the ratios. Use it to check that a change has made nothing slower.
+                    "real-nodes" measures the two programs one after the other.
   --before-step PROGRAM
                     runs it with the name of each step of a section, and waits for its end.
                     "--beside" uses this to keep two runs in step.
@@ -70,6 +73,8 @@ function readArguments() {
         scenario: { type: "string", default: "typical" },
         bluetooth: { type: "string", default: "0" },
         share: { type: "string", default: "20" },
+        nodes: { type: "string", default: "30" },
+        rounds: { type: "string", default: "3" },
         profile: { type: "string" },
         beside: { type: "string" },
         "before-step": { type: "string" },
@@ -99,6 +104,8 @@ const options: Options = {
   scenario,
   bluetooth: Number(values.bluetooth),
   share: Number(values.share),
+  nodes: Number(values.nodes),
+  rounds: Number(values.rounds),
   profile: pathOf(values.profile),
   beforeStep: pathOf(values["before-step"]),
 };
@@ -106,6 +113,9 @@ if (!(options.warmUpS >= 0)) refuse("--warm-up must be 0 or more.");
 if (!(options.seconds >= 1)) refuse("--seconds must be 1 or more.");
 if (!(options.bluetooth >= 0 && options.bluetooth <= 500)) refuse("--bluetooth must be 0 to 500.");
 if (!(options.share >= 1 && options.share <= 100)) refuse("--share must be 1 to 100.");
+// At least two nodes have to survive the power cut, and all have to fit into one /24 subnet.
+if (!(options.nodes >= 6 && options.nodes <= 250)) refuse("--nodes must be 6 to 250.");
+if (!(options.rounds >= 1)) refuse("--rounds must be 1 or more.");
 if (process.platform !== "linux") refuse("The benchmark reads /proc, so it runs only on Linux.");
 if (options.profile) mkdirSync(options.profile, { recursive: true });
 
@@ -163,19 +173,22 @@ async function run(name: string, step: "install" | "measure", chosen = options):
   });
   const { pid = Number.NaN } = child;
   groups.add(pid);
+  const beside = chosen.program === undefined ? undefined : results.beside;
+  const { goals, cells } = beside ?? results;
+  const section = beside === undefined ? name : `${name} in ${beside.name}`;
   let problem: string | undefined;
   child.on("message", (message: Message) => {
-    if ("progress" in message) progress(name, message.progress);
-    else if ("goal" in message) results.goals.push(message.goal);
-    else if ("cell" in message) results.cells.push(message.cell);
+    if ("progress" in message) progress(section, message.progress);
+    else if ("goal" in message) goals.push(message.goal);
+    else if ("cell" in message) cells.push(message.cell);
     else problem ??= message.problem;
   });
   const [code] = await once(child, "close");
   endGroup(pid);
   if (code === 0) return true;
   problem ??= "Its process ended unexpectedly.";
-  results.problems.push({ section: name, problem });
-  progress(name, problem);
+  results.problems.push({ section, problem });
+  progress(section, problem);
   return false;
 }
 
@@ -199,6 +212,12 @@ async function measure(sections: readonly string[]): Promise<void> {
   const partnerOf = (name: string) => SECTIONS[name]?.comparedWith ?? "";
 
   for (const name of sections.filter((one) => !sections.includes(partnerOf(one)))) {
+    if (other !== undefined && SECTIONS[name]?.takesTurns) {
+      await measureHere(name, options.beforeStep);
+      await run(name, "measure", { ...options, program: other.program });
+      continue;
+    }
+
     const together = [name, ...sections.filter((one) => partnerOf(one) === name)];
     const participants: Participant[] = together.map((one) => (wait) => measureHere(one, wait));
     if (other !== undefined) participants.push((wait) => measureBeside(name, wait));

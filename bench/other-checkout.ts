@@ -1,7 +1,9 @@
 // Runs the benchmark of another checkout, for `--beside`. Each checkout uses its own benchmark, so
-// the two may have different APIs and data formats.
+// the two may have different APIs and data formats. Only a section that takes turns runs our
+// benchmark with the other checkout's program.
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Results } from "./report.ts";
 import type { Options } from "./sections.ts";
@@ -11,6 +13,8 @@ const RUN = ["run", "--silent", "bench", "--"];
 export class OtherCheckout {
   /** Its short commit hash, or else its folder. */
   readonly name: string;
+  /** The path of its program. Asking its benchmark for the usage has built it. */
+  readonly program: string;
   private readonly usage: string;
   private child: ChildProcess | undefined;
 
@@ -27,6 +31,7 @@ export class OtherCheckout {
 
     const commit = spawnSync("git", ["rev-parse", "--short", "HEAD"], output).stdout ?? "";
     this.name = commit.trim() || folder;
+    this.program = join(folder, "bin/watercooler.js");
   }
 
   /** Measures one section. Resolves to undefined if that checkout prints no results. */

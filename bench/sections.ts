@@ -11,6 +11,12 @@ export interface Options {
   readonly bluetooth: number;
   /** The percent of a core that each Pi gets in the section "restart". */
   readonly share: number;
+  /** The number of nodes in the section "real-nodes". */
+  readonly nodes: number;
+  /** How often the section "real-nodes" repeats each failure. */
+  readonly rounds: number;
+  /** The program of another checkout, to measure instead of this one's. See `takesTurns`. */
+  readonly program?: string;
   /** The folder for profiles. Without it, none is taken. */
   readonly profile: string | undefined;
   /** A program to wait for before each step. See `steps.ts`. */
@@ -23,6 +29,11 @@ interface Section {
   readonly minutes: number;
   /** If this other section is chosen too, the two measure at the same moment. */
   readonly comparedWith?: string;
+  /**
+   * The section needs the whole machine. With `--beside`, it therefore runs twice in a row, the
+   * second time with the other checkout's program.
+   */
+  readonly takesTurns?: true;
   load(): Promise<{
     /** Downloads what it needs. Throws with advice if it can't. */
     install?(): unknown;
@@ -101,6 +112,12 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     about: "16 nodes against a bare tree, mosquitto, Hyperswarm and gossipsub",
     minutes: 10,
     load: () => import("./mesh/compare.ts"),
+  },
+  "real-nodes": {
+    about: "30 real nodes start, split in two and lose power; needs root",
+    minutes: 4,
+    takesTurns: true,
+    load: () => import("./mesh/real-nodes.ts"),
   },
   card: {
     about: "writes to the card with 200 Pis; runs beside the others",

@@ -84,7 +84,7 @@ export class Host {
   /** The program that runs as the node. */
   program = PROGRAM;
   /** More environment variables of its process. */
-  env: Readonly<Record<string, string>> = {};
+  env: Readonly<NodeJS.ProcessEnv> = {};
 
   constructor(
     readonly number: number,
