@@ -266,6 +266,13 @@ export class NodeProcess {
     return (await (await this.ask(path))?.text()) ?? "";
   }
 
+  /** Returns the sample of a metric that has this label value, or 0 if there is none. */
+  async readMetric(metric: string, label: string): Promise<number> {
+    const lines = (await this.text("/metrics")).split("\n");
+    const line = lines.find((one) => one.startsWith(metric) && one.includes(`"${label}"`));
+    return Number(line?.split(" ").at(-1) ?? 0);
+  }
+
   /** Requests a document. Returns the HTTP status, 0 if there is no answer. */
   async status(path: string): Promise<number> {
     const reply = await this.ask(path);

@@ -54,13 +54,6 @@ async function push(value: number, ...nodes: readonly NodeProcess[]): Promise<vo
   );
 }
 
-/** The value of a sample in a node's metrics, or 0. */
-async function count(node: NodeProcess, metric: string, label: string): Promise<number> {
-  const lines = (await node.text("/metrics")).split("\n");
-  const line = lines.find((one) => one.startsWith(metric) && one.includes(`"${label}"`));
-  return Number(line?.split(" ").at(-1) ?? 0);
-}
-
 /** The memory in use and its maximum so far, in MiB. */
 function memoryOf({ pid }: NodeProcess): { readonly now: number; readonly peak: number } {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
@@ -114,9 +107,9 @@ test("hostile input over real sockets does not harm a node", async (t) => {
         assert.ok(tries < TRIES_MAX, "no quiet moment: the machine is too busy");
         const pushedMs = await settle();
         const before = await states();
-        const counted = await count(a, metric, label);
+        const counted = await a.readMetric(metric, label);
         await attack();
-        const moved = async () => (await count(a, metric, label)) > counted;
+        const moved = async () => (await a.readMetric(metric, label)) > counted;
         await until(`${metric} ${label} moves`, moved, MOVE_MS_MAX);
         const after = await states();
         if (performance.now() - pushedMs > QUIET_MS) continue;
