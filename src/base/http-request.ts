@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders } from "node:http";
+import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as open } from "node:http";
 import { urlToHttpOptions } from "node:url";
 import { fromUtf8 } from "./bytes/bytes.ts";
 import { type Millis, SECOND_MS } from "./time/time.ts";
@@ -52,37 +52,81 @@ const REASONS: readonly (readonly [code: RegExp, reason: string])[] = [
 /** Some devices give these a length all the same, and undici then misses the body. */
 const WITHOUT_BODY: readonly number[] = [204, 304];
 
+/** Unlike Node's global agent, this one keeps no connections open and never uses a proxy. */
+const plainAgent = new Agent();
+
+interface Outgoing extends Omit<HttpRequest, "url" | "timeoutMs"> {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+}
+
 /**
  * Sends a request on a connection of its own. Does not follow redirects. Rejects if there is no
  * reply, with a reason in one line.
  */
 export async function request(options: HttpRequest): Promise<HttpReply> {
-  const { method, headers, body = null, route, timeoutMs = REQUEST_MS_MAX } = options;
-  // Loaded at first use, because many offices send nothing out.
-  const { createDispatcher } = await import("./network/dispatcher.ts");
+  const { timeoutMs = REQUEST_MS_MAX } = options;
+  const send = /^http:/i.test(options.url) ? sendPlain : await loadTlsSender();
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), timeoutMs);
-  const dispatcher = createDispatcher({ signal: late.signal, route });
 
   try {
     const url = new URL(options.url);
-    const reply = await dispatcher.request({
-      method,
-      origin: url.origin,
-      path: url.pathname + url.search,
-      headers: { "User-Agent": "watercooler", ...loginHeader(url), ...headers },
-      body,
-      signal: late.signal,
-    });
-    const text = WITHOUT_BODY.includes(reply.statusCode) ? "" : await limitedText(reply.body);
-    return { status: reply.statusCode, headers: joined(reply.headers), body: text };
+    const headers = { "User-Agent": "watercooler", ...loginHeader(url), ...options.headers };
+    const reply = await send(url, { ...options, headers, signal: late.signal });
+
+    // A body without a length seems complete when the time limit closes its connection.
+    late.signal.throwIfAborted();
+    return reply;
   } catch (error) {
     const isLate = late.signal.aborted;
     throw new Error(isLate ? `no answer in ${timeoutMs / SECOND_MS} s` : reasonOf(error));
   } finally {
     clearTimeout(timer);
-    await dispatcher.destroy();
   }
+}
+
+/** Plain HTTP needs no proxy, so a Pi that only talks to plugs saves the memory for undici. */
+async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
+  const { method, headers, body, signal } = outgoing;
+  const sent = open(url, { method, headers, signal, agent: plainAgent });
+
+  try {
+    const reply = await new Promise<IncomingMessage>((resolve, reject) => {
+      sent.on("response", resolve).on("error", reject);
+      // If a device answers by switching protocols, the request closes without an error.
+      sent.on("close", () => reject(CONNECTION_CLOSED));
+      sent.end(body);
+    });
+    return await readReply(reply.statusCode ?? 0, reply.headersDistinct, reply);
+  } finally {
+    sent.destroy();
+  }
+}
+
+/** Loads undici at first use, because many offices send nothing out. */
+async function loadTlsSender(): Promise<typeof sendPlain> {
+  const { createDispatcher } = await import("./network/dispatcher.ts");
+
+  return async (url, { method, headers, body = null, route, signal }) => {
+    const dispatcher = createDispatcher({ signal, route });
+    try {
+      const target = { origin: url.origin, path: url.pathname + url.search };
+      const reply = await dispatcher.request({ ...target, method, headers, body, signal });
+      return await readReply(reply.statusCode, reply.headers, reply.body);
+    } finally {
+      await dispatcher.destroy();
+    }
+  };
+}
+
+async function readReply(
+  status: number,
+  headers: NodeJS.Dict<string | string[]>,
+  body: AsyncIterable<Buffer>,
+): Promise<HttpReply> {
+  const text = WITHOUT_BODY.includes(status) ? "" : await limitedText(body);
+  return { status, headers: joined(headers), body: text };
 }
 
 /** The header for the `user:password@` of a URL, which undici ignores. */
@@ -92,7 +136,7 @@ export function loginHeader(url: URL): Record<string, string> {
 }
 
 /** A repeated header arrives as a list, and callers expect a text. */
-function joined(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+function joined(headers: NodeJS.Dict<string | string[]>): IncomingHttpHeaders {
   const pairs = Object.entries(headers).map(([name, value]) => [name, [value].flat().join(", ")]);
   return Object.fromEntries(pairs);
 }

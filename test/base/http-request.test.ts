@@ -21,6 +21,7 @@ test("the sloppy answers of cheap plugs count", async (context) => {
   for (const [answer, body] of [
     [`${OK}\r\non`, "on"],
     ["HTTP/1.1 200\r\nContent-Length: 2\r\n\r\non\r\n", "on"],
+    ["HTTP/1.1 200\r\nContent-Length: 2\r\n\r\non and more", "on"],
     ["HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n", ""],
   ] as const) {
     const host = await device(context, (socket) => socket.end(answer));
@@ -35,6 +36,30 @@ test("the login in a URL is sent, and a repeated header is one text", async (con
   const { body, headers } = await get(`http://pi:p%40ss@${host}`);
   assert.ok(body.includes(`Authorization: Basic ${btoa("pi:p@ss")}`));
   assert.equal(headers.a, "1, 2");
+});
+
+test("a broken answer is a failure with a reason", async (context) => {
+  for (const [answer, reason] of [
+    ["", /closed unexpectedly/],
+    [`${OK}Content-Length: 9\r\n\r\non`, /closed unexpectedly/],
+    ["SSH-2.0-OpenSSH\r\n", /an invalid answer/],
+    [`${OK}A: ${"x".repeat(1e5)}\r\n\r\n`, /an invalid answer/],
+    ["HTTP/1.1 101\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n", /closed unexpectedly/],
+  ] as const) {
+    const host = await device(context, (socket) => socket.end(answer));
+    await assert.rejects(get(`http://${host}`), reason);
+  }
+});
+
+test("a redirect is not followed, and the connection is closed", async (context) => {
+  const closings: Promise<unknown>[] = [];
+  const host = await device(context, (socket) => {
+    closings.push(new Promise((resolve) => socket.on("close", resolve)));
+    socket.write("HTTP/1.1 302\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n");
+  });
+
+  assert.equal((await get(`http://${host}`)).status, 302);
+  assert.equal((await Promise.all(closings)).length, 1);
 });
 
 test("a long answer is cut off", async (context) => {

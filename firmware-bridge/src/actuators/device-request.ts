@@ -1,8 +1,6 @@
 import * as v from "valibot";
 import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
-// Loads undici with the driver, so that the first switch of a lamp does not wait for it.
-import "#base/network/dispatcher";
 import { fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
 import { TooLong } from "#base/text/json";

@@ -1,8 +1,6 @@
-import { subscribe } from "node:diagnostics_channel";
-import { ServerResponse } from "node:http";
+import { ClientRequest, ServerResponse } from "node:http";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
-import type { DiagnosticsChannel } from "undici";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { systemTimers } from "#base/time/timers";
 import { DEFAULT_PARAMETERS } from "#mesh/protocol/overlay/parameters";
@@ -64,7 +62,7 @@ export class WeekTime {
       this.setHeader("Date", new Date(Date.now()).toUTCString());
       return real.head.apply(this, all);
     } as typeof real.head;
-    this.watchRequests();
+    this.watchRequests(context);
     void this.tick();
     context.after(() => {
       Date.now = real.now;
@@ -88,20 +86,24 @@ export class WeekTime {
   }
 
   /** A leap during a request to the plug or the channel would make its answer too late. */
-  private watchRequests(): void {
-    const requestOf = (message: unknown) =>
-      (message as DiagnosticsChannel.RequestCreateMessage).request;
-
-    subscribe("undici:request:create", (message) => {
-      const request = requestOf(message);
-      if (request.headers.includes("watercooler")) this.open.add(request);
-    });
-    for (const end of ["trailers", "error"]) {
-      subscribe(`undici:request:${end}`, (message) => {
-        // The Pi gets the answer only after it has closed the connection.
-        if (this.open.delete(requestOf(message))) this.traffic++;
+  private watchRequests(context: TestContext): void {
+    const watch = (request: ClientRequest) => {
+      this.open.add(request);
+      request.once("close", () => {
+        this.open.delete(request);
+        this.traffic++;
       });
-    }
+    };
+
+    // Node.js 20 has no diagnostics channel for a request that has no socket yet.
+    const { onSocket } = ClientRequest.prototype;
+    ClientRequest.prototype.onSocket = function (...args) {
+      if (this.getHeader("User-Agent") === "watercooler") watch(this);
+      onSocket.apply(this, args);
+    };
+    context.after(() => {
+      ClientRequest.prototype.onSocket = onSocket;
+    });
   }
 
   private async leap(untilMs: Millis, leapMs: () => Millis): Promise<void> {
