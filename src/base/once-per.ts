@@ -21,17 +21,20 @@ const filledCaches = new Set<() => void>();
  * long as their objects, they would move to the old heap, which is expensive to collect.
  */
 export function brieflyPer<K extends object, T>(compute: (object: K) => T): (object: K) => T {
-  let cached: ((object: K) => T) | undefined;
+  // A WeakMap would cost the garbage collector more, and these keys are released soon anyway.
+  let known: Map<K, T> | undefined;
   const empty = () => {
-    cached = undefined;
+    known = undefined;
   };
 
   return (object) => {
-    if (cached === undefined) {
-      cached = oncePer(compute);
-      filledCaches.add(empty);
-    }
-    return cached(object);
+    if (known?.has(object)) return known.get(object) as T;
+
+    const result = compute(object);
+    known ??= new Map();
+    known.set(object, result);
+    filledCaches.add(empty);
+    return result;
   };
 }
 

@@ -138,6 +138,9 @@ async function keepRunning(
   (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
   // After a change of its flags, V8 accepts no cached code, not even that of Node.js itself.
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  // V8 would put readings straight into the old heap once many of them have survived, as they do
+  // during a catch-up. NODE_OPTIONS doesn't accept this option.
+  setFlagsFromString("--no-allocation-site-pretenuring");
   memory.start();
   const { id, meshAddresses: mesh } = started.value;
   const { name, room } = config.node;
