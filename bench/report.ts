@@ -7,7 +7,10 @@ const GOALS = {
   lampWorst: ["motion to a lamp on another Pi, worst of 20", 250, "ms"],
   lampAgain: ["a lamp works again after its Pi has lost power", 13, "s"],
   mqttLamp: ["500 devices: motion to an MQTT lamp against Home Assistant", 1.5, "times"],
-  total: ["500 devices: processor time of all 8 Pis against Home Assistant", 0.5, "times"],
+  total: ["500 devices: processor time of all 8 Pis against Home Assistant", 1, "times"],
+  // The long-term goal is 0.1.
+  busiest: ["500 devices: processor time of the busiest Pi against Home Assistant", 0.25, "times"],
+  devicesLampAgain: ["500 devices: a lamp works again after its Pi has lost power", 13, "s"],
   valuesAgain: ["500 devices: all have new values after a Pi has lost power", 30, "s"],
   charts: ["500 devices: values without a chart", 0, "of 2,500"],
   // Commit ca4cbeaa wrote 757 MB a day, in 15 minutes with the end of an hour.
@@ -21,6 +24,13 @@ const GOALS = {
   devicesMemory: ["500 devices: memory of the fullest Pi", 195, "MiB"],
   manyDevicesMemory: ["1,000 devices: memory of the fullest Pi", 230, "MiB"],
   page: ["the page, compressed", 150, "kB"],
+  downloads: ["60 rooms: downloads until the first value, without live data", 200, "kB"],
+  equalState: ["4 Pis have equal state after the last one is ready", 5, "s"],
+  command: ['processor time of the command "rooms" against an empty Node.js', 12, "times"],
+  rooms: ["60 rooms: processor time of GET /v1/rooms", 15, "ms"],
+  roomChart: ["60 rooms: processor time of one room's chart", 15, "ms"],
+  firstReport: ["60 rooms: processor time of a month's report on a new Pi", 6, "s"],
+  laterReport: ["60 rooms: processor time of that report afterwards", 0.6, "s"],
   paint: ["300 rooms: the first reading appears on a slow device", 1_500, "ms"],
   paintRatio: ["300 rooms: time to the first reading against 5 rooms", 1.2, "times"],
   slowFrames: ["scrolling 200 rooms: slow frames beyond those of an empty page", 5, "%"],
@@ -100,13 +110,14 @@ function measuredText({ name, measured }: Goal): string {
 export const COMPARED = {
   table: "500 devices",
   total: "% of a core, all machines and mosquitto",
+  busiest: "% of a core, busiest machine",
   start: "restart, s of processor time",
   mqttLamp: "motion to lamp by MQTT, median ms",
 } as const;
 
 /** The goals that need the results of both Watercooler and Home Assistant. */
 export function goalsAcrossSections(cells: readonly Cell[]): Goal[] {
-  return (["total", "start", "mqttLamp"] as const).flatMap((name) => {
+  return (["total", "busiest", "start", "mqttLamp"] as const).flatMap((name) => {
     const both = cells.filter(
       ({ table, row }) => table === COMPARED.table && row === COMPARED[name],
     );

@@ -67,6 +67,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     minutes: 0.5,
     load: () => import("./office/first-report.ts"),
   },
+  budgets: {
+    about: "4 Pis agree; a report, requests and the page with 60 rooms; needs Chromium",
+    minutes: 1,
+    load: () => import("./office/budgets.ts"),
+  },
   history: {
     about: "a week of 100 rooms as CSV, and a lamp meanwhile",
     minutes: 1,

@@ -9,7 +9,7 @@ import { SLOWDOWN, serveRooms } from "./office.ts";
 const RUNS = 15;
 
 /** Script for the page: stores when the first room's value was painted. */
-const WATCH = `window.painted = new Promise((resolve) => new MutationObserver((_, watch) => {
+export const WATCH = `window.painted = new Promise((resolve) => new MutationObserver((_, watch) => {
   if (document.querySelector(".room .value, .data-row .value") === null) return;
   watch.disconnect();
   requestAnimationFrame(() => setTimeout(() => resolve(performance.now())));

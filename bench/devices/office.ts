@@ -10,7 +10,6 @@ import { freePorts } from "#test/support/node-process";
 import {
   atRate,
   corePercent,
-  freeze,
   mean,
   median,
   memoryMiB,
@@ -151,7 +150,7 @@ export function reportCosts(table: string, column: string, costs: Costs): void {
   progress(`${COMPARED.total}: ${rounded(sum(percents) + broker.percent)}`);
   reportColumn(table, column, {
     "% of a core, average machine": mean(percents),
-    "% of a core, busiest machine": Math.max(...percents),
+    [COMPARED.busiest]: Math.max(...percents),
     [COMPARED.total]: sum(percents) + broker.percent,
     "MiB of memory, average machine": mean(memoriesMiB),
     "MiB of memory, fullest machine": Math.max(...memoriesMiB),
@@ -196,41 +195,50 @@ export interface Uses {
 
 /**
  * Checks that everything works, cuts the power of the machine with these processes, and tries
- * everything again for `seconds`. Returns the seconds until all had new values, or Infinity.
+ * everything again for `seconds`. Returns the seconds until all devices had new values, and until
+ * each lamp worked again, or Infinity.
  */
 export async function reportDeath(
   column: string,
   uses: Uses,
   victims: readonly Running[],
   seconds: number,
-): Promise<number> {
+): Promise<Record<"valuesS" | "mqttS" | "httpS", number>> {
+  const { readRoom, readChart, useOwnSensor, lamps } = uses;
   let sinceMs = Date.now() - PERIOD_MS;
   const haveNewValues = async () => (await uses.devicesSince(sinceMs)) === DEVICES.length;
-  const tries = Object.entries({
-    "read a room": uses.readRoom,
-    "read a chart": uses.readChart,
-    "new values of all 500 devices": haveNewValues,
-    "motion to lamp by MQTT": async () => (await uses.lamps.mqtt.tryOnce()) < Infinity,
-    "motion to lamp by HTTP": async () => (await uses.lamps.http.tryOnce()) < Infinity,
-    "a sensor of the dead machine": uses.useOwnSensor,
-  });
+  const tries = Object.entries({ readRoom, readChart, haveNewValues, useOwnSensor });
   await Promise.all(tries.map(([what, works]) => until(`"${what}" works`, works, 1_000)));
-
-  progress(`cutting the power: ${column}; trying everything for up to ${seconds} s`);
-  for (const victim of victims) freeze(victim);
-  // Values that were on their way don't count.
-  sinceMs = Date.now() + 1_000;
-  // No other machine can take over a wired sensor, so a short time is enough.
-  const limitOf = (works: Try) => (works === uses.useOwnSensor ? AT_ONCE_S : seconds);
-  const results = await Promise.all(
-    tries.map(async ([what, works]) => {
-      return { what, works, afterS: await secondsUntil(works, limitOf(works)) };
+  await Promise.all(
+    Object.values(lamps).map(async (lamp) => {
+      await until("the lamp follows the motion", async () => (await lamp.tryOnce()) < Infinity);
+      await lamp.switchOff();
     }),
   );
 
-  const answers = results.map(({ what, afterS }) => [what, answerOf(afterS)]);
-  reportColumn("What still works after a machine loses power", column, Object.fromEntries(answers));
-  return results.find(({ works }) => works === haveNewValues)?.afterS ?? Infinity;
+  progress(`cutting the power: ${column}; trying everything for up to ${seconds} s`);
+  // Values that were on their way don't count.
+  sinceMs = Date.now() + 1_000;
+  const [mqttS, httpS, roomS, chartS, valuesS, ownSensorS] = await Promise.all([
+    // The lamps come first, because they cut the power.
+    lamps.mqtt.secondsWithout(victims, seconds),
+    lamps.http.secondsWithout(victims, seconds),
+    secondsUntil(readRoom, seconds),
+    secondsUntil(readChart, seconds),
+    secondsUntil(haveNewValues, seconds),
+    // No other machine can take over a wired sensor, so a short time is enough.
+    secondsUntil(useOwnSensor, AT_ONCE_S),
+  ]);
+
+  reportColumn("What still works after a machine loses power", column, {
+    "read a room": answerOf(roomS),
+    "read a chart": answerOf(chartS),
+    "new values of all 500 devices": answerOf(valuesS),
+    "motion to lamp by MQTT": answerOf(mqttS),
+    "motion to lamp by HTTP": answerOf(httpS),
+    "a sensor of the dead machine": answerOf(ownSensorS),
+  });
+  return { valuesS, mqttS, httpS };
 }
 
 type Try = () => Promise<boolean>;

@@ -7,7 +7,7 @@ import { RealOffice } from "#test/support/real-office";
 import { mean, median, type Running, until } from "../measuring.ts";
 import { Lamp, LIGHT_RULE, pushMotion, serveLamp } from "../office/lamp.ts";
 import { profile } from "../profile.ts";
-import { progress, reportColumn, reportGoal } from "../report.ts";
+import { progress, reportColumn, reportGoal, rounded } from "../report.ts";
 import type { Options } from "../sections.ts";
 import { type Pi, startPis } from "../service.ts";
 import { beginStep, warmUp } from "../steps.ts";
@@ -40,7 +40,7 @@ const DASHBOARD_PI = 4;
 /** Longer than the goal, so that a miss has a figure too. */
 const TRYING_S = 90;
 /** Long enough for a failover. Nothing replaces the broker, however long we wait. */
-const TRYING_WITHOUT_BROKER_S = 50;
+const TRYING_WITHOUT_BROKER_S = 30;
 const COLUMN = "Watercooler, 8 Pis";
 
 export const install = requireMosquitto;
@@ -77,8 +77,15 @@ export async function measure(options: Options): Promise<void> {
   // The worst case: the Pi that dies switches the lamp. It also serves its share of the devices.
   const [, second = first, third = first] = pis;
   await beginStep("death", options);
-  const afterS = await reportDeath("Watercooler: a Pi", usesWith(second), [second], TRYING_S);
-  reportGoal("valuesAgain", afterS);
+  const { valuesS, mqttS, httpS } = await reportDeath(
+    "Watercooler: a Pi",
+    usesWith(second),
+    [second],
+    TRYING_S,
+  );
+  reportGoal("valuesAgain", valuesS);
+  const detail = `MQTT ${rounded(mqttS)} s, HTTP ${rounded(httpS)} s`;
+  reportGoal("devicesLampAgain", Math.max(mqttS, httpS), detail);
 
   const column = "Watercooler: the Pi with mosquitto";
   await reportDeath(column, usesWith(third), [mosquitto, third], TRYING_WITHOUT_BROKER_S);

@@ -36,43 +36,47 @@ const OFFICES: Readonly<Record<string, Sensors>> = {
   "3 thermometers, 2 motion sensors": [...ONE_OF_EACH, "temperature", "temperature", "motion"],
 };
 
+const today = new Date();
+const monthMs = Date.UTC(today.getUTCFullYear(), today.getUTCMonth() - 1);
+
 const sha256 = (bytes: Uint8Array) => createHash("sha256").update(bytes).digest();
 
 export async function measure(options: Options): Promise<void> {
-  const today = new Date();
-  const monthMs = Date.UTC(today.getUTCFullYear(), today.getUTCMonth() - 1);
-  const ask = (pi: Pi) => reportText(pi, monthMs);
-
   for (const [column, sensors] of Object.entries(OFFICES)) {
-    const pi = await newPi(sensors, monthMs);
-    const beforeMs = processorMs(pi);
-    const text = await ask(pi);
-    const usedMs = processorMs(pi) - beforeMs;
+    const pi = await startPiWithMonth(ROOMS, sensors);
+    const usedMs = await measureReport(pi, ROOMS);
     await pi.end("SIGTERM");
-    if (!text.includes(`"room-${ROOMS - 1}"`)) throw new Error(`The report is empty: ${text}`);
     reportColumn(`A new Pi's first report, a month of ${ROOMS} rooms`, column, {
       "processor time, ms": usedMs,
     });
 
     if (options.profile === undefined) continue;
-    const other = await newPi(sensors, monthMs);
-    await profile(`report-${sensors.length}-sensors`, other, options, () => ask(other));
+    const other = await startPiWithMonth(ROOMS, sensors);
+    await profile(`report-${sensors.length}-sensors`, other, options, () =>
+      measureReport(other, ROOMS),
+    );
     await other.end("SIGTERM");
   }
 }
 
-/** Asks as the page does, until the report is complete. */
-async function reportText(pi: Pi, monthMs: number): Promise<string> {
+/** Asks as the page does, until the report is complete. Returns the Pi's processor time in ms. */
+export async function measureReport(pi: Pi, rooms: number): Promise<number> {
+  const beforeMs = processorMs(pi);
   const month = new Date(monthMs).toISOString().slice(0, "2027-01".length);
   let report: ReportDocument | undefined;
   await until("the report is complete", async () => {
     report = await pi.get<ReportDocument>(`/v1/report?period=${month}`);
     return report?.progress === null;
   });
-  return JSON.stringify(report?.rooms);
+  const usedMs = processorMs(pi) - beforeMs;
+
+  const text = JSON.stringify(report?.rooms);
+  if (!text.includes(`"room-${rooms - 1}"`)) throw new Error(`The report is empty: ${text}`);
+  return usedMs;
 }
 
-async function newPi(sensors: Sensors, monthMs: number): Promise<Pi> {
+/** Starts a Pi that has last month's minutes of these sensors in each room. */
+export async function startPiWithMonth(rooms: number, sensors = ONE_OF_EACH): Promise<Pi> {
   const more = { history: { keep: "all" } };
   const [pi] = await startPis(new RealOffice(), [{ name: "lab", more }]);
   await pi.end("SIGTERM");
@@ -80,10 +84,10 @@ async function newPi(sensors: Sensors, monthMs: number): Promise<Pi> {
   const path = join(pi.plan.data, "history.db");
   const file = new SqliteHistory({ path, log: { write: () => {} }, bytesMax: HISTORY_BYTES_MAX });
   let number = 1_000;
-  for (let room = 0; room < ROOMS; room++) {
+  for (let room = 0; room < rooms; room++) {
     for (const [at, kind] of sensors.entries()) {
       const name = { origin: idOf(1 + at), sensor: `s${room}-${at}`, kind, room: `room-${room}` };
-      const batch = monthOfSeries(number++, name, monthMs, VALUES[kind]);
+      const batch = monthOfSeries(number++, name, VALUES[kind]);
       if (!file.commit(batch).ok) throw new Error(`Can't write ${path}. Is the disk full?`);
     }
   }
@@ -93,12 +97,7 @@ async function newPi(sensors: Sensors, monthMs: number): Promise<Pi> {
   return pi;
 }
 
-function monthOfSeries(
-  number: number,
-  name: SeriesName,
-  monthMs: number,
-  valueAt: (minute: number) => number,
-) {
+function monthOfSeries(number: number, name: SeriesName, valueAt: (minute: number) => number) {
   const put = Array.from({ length: DAYS }, (_, day) => {
     const startMs = monthMs + day * DAY_MS;
     const buckets = Array.from({ length: DAY_MS / MINUTE_MS }, (_, minute) =>

@@ -4,7 +4,15 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { RealOffice } from "#test/support/real-office";
-import { exactProcessorMs, freeze, median, memoryMiB, nowMs, until } from "../measuring.ts";
+import {
+  exactProcessorMs,
+  freeze,
+  median,
+  memoryMiB,
+  nowMs,
+  type Running,
+  until,
+} from "../measuring.ts";
 import { profile } from "../profile.ts";
 import { progress, reportColumn, reportGoal } from "../report.ts";
 import type { Options } from "../sections.ts";
@@ -52,8 +60,7 @@ export class Lamp extends EventEmitter {
     progress(`switching a lamp ${TRIES} times, for its Pi's processor time`);
     const times: number[] = [];
     while (times.length < TRIES) {
-      await this.follow("off");
-      await sleep(REST_MS);
+      await this.switchOff();
 
       const beforeMs = exactProcessorMs(pi);
       // The listener runs before the lamp answers, so the work after the answer does not count.
@@ -64,15 +71,21 @@ export class Lamp extends EventEmitter {
     return times;
   }
 
-  /** Cuts a Pi's power while the lamp is off. Returns the seconds until motion switches it on. */
-  async secondsWithout(pi: Pi): Promise<number> {
+  /** Ends the motion, and waits until the lamp is off and can be switched again. */
+  async switchOff(): Promise<void> {
     await this.follow("off");
     await sleep(REST_MS);
+  }
 
-    progress("the lamp's Pi loses power");
-    freeze(pi);
+  /**
+   * Cuts the power of these processes at once. The lamp must be off. Returns the seconds until
+   * motion switches it on, or Infinity after `limitS`.
+   */
+  async secondsWithout(victims: readonly Running[], limitS = FAILOVER_S_MAX): Promise<number> {
+    for (const victim of victims) freeze(victim);
+
     const startMs = nowMs();
-    while (nowMs() - startMs < FAILOVER_S_MAX * 1_000) {
+    while (nowMs() - startMs < limitS * 1_000) {
       if ((await this.follow("on")) < Infinity) return (nowMs() - startMs) / 1_000;
     }
     return Infinity;
@@ -131,5 +144,7 @@ export async function measure(options: Options): Promise<void> {
   await profile("lamp", lab, options, () => lamp.times());
 
   await beginStep("death", options);
-  reportGoal("lampAgain", await lamp.secondsWithout(lab));
+  await lamp.switchOff();
+  progress("the lamp's Pi loses power");
+  reportGoal("lampAgain", await lamp.secondsWithout([lab]));
 }
