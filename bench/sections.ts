@@ -87,9 +87,9 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     minutes: 4,
     load: () => import("./office/flood.ts"),
   },
-  office: {
-    about: "processor time and memory with 200 Pis",
-    minutes: 2.5,
+  growth: {
+    about: "one real Pi among 8, 50, 200 and 1,000 imitated ones",
+    minutes: 3,
     load: () => import("./office/large.ts"),
   },
   devices: {

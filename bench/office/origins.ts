@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 import { concatBytes, equalBytes, toHex, utf8 } from "#base/bytes/bytes";
 import { type Address, keyOfNodeId, type NodeId } from "#base/id";
 import { SeededRandom } from "#base/random";
@@ -118,6 +119,10 @@ class Origin {
     return this.write(connectionsTable.name, connectionsTable.encode({ active, settings }));
   }
 
+  get hasConnections(): boolean {
+    return this.settings.length > 0;
+  }
+
   private get room(): string {
     return `room-${this.index + 1}`;
   }
@@ -222,8 +227,11 @@ const started = await startNode(config, {
   },
 });
 if (!started.ok) throw new Error(started.error);
-for (const origin of origins) spread(origin.begin());
-process.send?.("ready");
+for (const origin of origins) {
+  spread(origin.begin());
+  // The node drops entries if its queue is full, and an imitated Pi never sends them again.
+  await sleep(1);
+}
 
 function connectionsOf(index: number): NodeId[] {
   const ring = CONNECTION_STEPS.flatMap(
@@ -242,3 +250,7 @@ atRate((origins.length * 1_000) / EVERY_MS, (count) => {
   };
   setTimeout(write, holdMs(origins.length, clock.wallMs()) + delays.next() * DELAY_MS_MAX);
 });
+
+// The office is complete once every Pi has published its connections.
+while (!origins.every((origin) => origin.hasConnections)) await sleep(100);
+process.send?.("ready");
