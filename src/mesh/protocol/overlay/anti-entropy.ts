@@ -5,10 +5,11 @@
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { jittered, pick, type Random } from "#base/random";
-import type { Millis } from "#base/time/time";
+import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Replica } from "../replica/replica.ts";
 import { deltasFor, lacksFrom, type VectorRow, vectorOf } from "../replica/sync.ts";
 import type { OverlayEffect } from "./effects.ts";
+import type { Message } from "./messages.ts";
 import type { OverlayParameters } from "./parameters.ts";
 import { ROWS_MAX } from "./parameters.ts";
 
@@ -18,6 +19,15 @@ import { ROWS_MAX } from "./parameters.ts";
  * within this time.
  */
 const REQUEST_MS_MIN = 500;
+/** A peer sends the DELTA messages of one part together, so a longer gap means that it's done. */
+const DELTA_GAP_MS = 100;
+/**
+ * We stop waiting for a part that arrives or merges more slowly than this, which allows 2 s for
+ * 128 KiB. A Pi Zero checks the signatures of such a part in about half a second.
+ */
+const PART_BYTES_PER_SECOND_MIN = 64 * 1024;
+/** After this time, a transfer lets the waiting peers go first. */
+const TURN_MS = 2_000;
 /**
  * The initial delay before we compare again after an exchange that changed something. The delay
  * doubles each time. While nodes are writing, some entries are always in transit, so without a
@@ -26,6 +36,14 @@ const REQUEST_MS_MIN = 500;
 const RECHECK_MS = 400;
 
 type Exchange = "both-ways" | "one-way";
+type Delta = Extract<Message, { type: "delta" }>;
+
+/** The DELTA messages from one peer that have arrived, but are not yet in the replica. */
+interface Backlog {
+  deltas: number;
+  /** Whether to request the next part afterwards. */
+  hasMore: boolean;
+}
 
 interface Recheck {
   readonly atMs: Millis;
@@ -42,6 +60,9 @@ interface Recheck {
  * 3. A sends the entries that B is missing (DELTA). If B also has entries that A is missing, A
  *    sends its own vector to request them.
  *
+ * A vector only describes the entries that are already in the replica. During a large transfer, we
+ * therefore ask no one until the current part is merged, or we would receive that part again.
+ *
  * See Demers et al., PODC 1987, section 1.3. The version vector works as in Scuttlebutt.
  */
 export class AntiEntropy {
@@ -49,6 +70,16 @@ export class AntiEntropy {
   /** The peers to ask for missing entries, in order. */
   private readonly waiting = new Map<NodeId, Exchange>();
   private requestAtMs: Millis = 0;
+  private turnEndMs: Millis = 0;
+  /** The peer that is sending us a transfer, which is an answer in several parts. */
+  private source: NodeId | undefined;
+  /** Whether the next peer in the queue takes over an unfinished transfer. */
+  private isHandingOver = false;
+  /** When we stop waiting for the current part. */
+  private deadlineMs: Millis = 0;
+  private readonly backlogs = new Map<NodeId, Backlog>();
+  /** The peers whose last vector showed entries that this node wrote but has lost. */
+  private readonly holdingOwn = new Set<NodeId>();
   private readonly rechecks = new Map<NodeId, Recheck>();
 
   constructor(
@@ -62,7 +93,7 @@ export class AntiEntropy {
 
   wakeAtMs(): Millis {
     let atMs = this.syncAtMs + this.parameters.maintenanceMs;
-    if (this.waiting.size > 0) atMs = Math.min(atMs, this.requestAtMs);
+    if (this.waiting.size > 0) atMs = Math.min(atMs, this.nextRequestMs());
     for (const recheck of this.rechecks.values()) {
       if (recheck.isPlanned) atMs = Math.min(atMs, recheck.atMs);
     }
@@ -112,7 +143,11 @@ export class AntiEntropy {
       const message = { type: "delta", ...delta, rest: last ? rest : "none" } as const;
       return { type: "send", to: peer, message };
     });
-    if (exchange === "both-ways" && this.lacksOwn(theirs.get(this.self))) {
+
+    if (this.lacksOwn(theirs.get(this.self))) this.holdingOwn.add(peer);
+    else this.holdingOwn.delete(peer);
+
+    if (exchange === "both-ways" && this.holdingOwn.has(peer)) {
       // Skip the queue for entries that this node lost in a power cut, because it may lose power
       // again.
       effects.push(this.sendVector(peer, "one-way"));
@@ -122,9 +157,42 @@ export class AntiEntropy {
     return effects;
   }
 
-  /** Requests the next part, after a DELTA that ended with "more". */
-  requestMore(peer: NodeId): readonly OverlayEffect[] {
-    return [this.sendVector(peer, "one-way")];
+  /** Records that a DELTA is waiting to be merged. Call `onDeltaMerged` afterwards. */
+  onDeltaQueued(peer: NodeId, { rest }: Delta, nowMs: Millis): void {
+    const backlog = this.backlogs.get(peer) ?? { deltas: 0, hasMore: false };
+    backlog.deltas += 1;
+    this.backlogs.set(peer, backlog);
+
+    if (rest === "more") this.source ??= peer;
+    if (this.source !== peer) return;
+
+    const quietAtMs = Math.min(nowMs + DELTA_GAP_MS, this.deadlineMs);
+    this.requestAtMs = Math.max(this.requestAtMs, quietAtMs);
+  }
+
+  /**
+   * Requests the next part once the whole of this one is merged. A part that ends without progress
+   * ends the transfer, because the peer might send the same part forever.
+   */
+  onDeltaMerged(
+    peer: NodeId,
+    { origin, rest }: Delta,
+    outcome: "progress" | "no-progress",
+    nowMs: Millis,
+  ): readonly OverlayEffect[] {
+    const backlog = this.backlogs.get(peer);
+    if (backlog === undefined) return [];
+
+    backlog.deltas -= 1;
+    if (backlog.deltas === 0) this.backlogs.delete(peer);
+
+    if (rest === "more" && outcome === "progress") {
+      // Lost entries of our own never wait, because a new incarnation soon supersedes them.
+      const isUrgent = origin === this.self || this.holdingOwn.has(peer);
+      if (isUrgent) return [this.sendVector(peer, "one-way")];
+      backlog.hasMore = true;
+    }
+    return backlog.deltas === 0 && backlog.hasMore ? this.requestMore(peer, nowMs) : [];
   }
 
   /** Schedules another comparison, because the last exchange with this peer changed something. */
@@ -143,6 +211,9 @@ export class AntiEntropy {
 
   connectionDown(peer: NodeId): void {
     this.waiting.delete(peer);
+    this.backlogs.delete(peer);
+    this.holdingOwn.delete(peer);
+    if (this.source === peer) this.source = undefined;
   }
 
   /** Checks whether a peer has entries that this node wrote but has since lost. */
@@ -158,11 +229,39 @@ export class AntiEntropy {
     return this.requestNext(nowMs);
   }
 
+  /** Continues a transfer immediately, unless it's another peer's turn. */
+  private requestMore(peer: NodeId, nowMs: Millis): readonly OverlayEffect[] {
+    const exchange = this.waiting.get(peer) ?? "one-way";
+    if (this.source !== peer) return this.request(peer, exchange, nowMs);
+
+    this.waiting.delete(peer);
+    this.isHandingOver = this.waiting.size > 0 && nowMs >= this.turnEndMs;
+    if (this.isHandingOver) return this.request(peer, exchange, nowMs);
+
+    return this.ask(peer, exchange, nowMs);
+  }
+
   private requestNext(nowMs: Millis): readonly OverlayEffect[] {
     const [next] = this.waiting;
-    if (next === undefined || nowMs < this.requestAtMs) return [];
+    if (next === undefined || nowMs < this.nextRequestMs()) return [];
+
     const [peer, exchange] = next;
     this.waiting.delete(peer);
+    this.source = this.isHandingOver ? peer : undefined;
+    this.isHandingOver = false;
+    this.turnEndMs = nowMs + TURN_MS;
+    return this.ask(peer, exchange, nowMs);
+  }
+
+  /** Returns the earliest time for the next request in the queue. */
+  private nextRequestMs(): Millis {
+    const isMerging = this.source !== undefined && this.backlogs.has(this.source);
+    return isMerging ? Math.max(this.requestAtMs, this.deadlineMs) : this.requestAtMs;
+  }
+
+  private ask(peer: NodeId, exchange: Exchange, nowMs: Millis): readonly OverlayEffect[] {
+    const partMs = (this.parameters.syncBytesMax / PART_BYTES_PER_SECOND_MIN) * SECOND_MS;
+    this.deadlineMs = nowMs + partMs;
     this.requestAtMs = nowMs + REQUEST_MS_MIN;
     return [this.sendVector(peer, exchange)];
   }

@@ -7,6 +7,7 @@ import type { NodeId } from "#base/id";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { Entry } from "../replica/entry.ts";
+import { INCARNATION_KEY } from "../replica/incarnation-start.ts";
 import {
   bytesOf,
   ENTRIES_PER_ORIGIN_MAX,
@@ -140,7 +141,7 @@ export class EntryIntake {
     received: Pick<Job, "from" | "delta" | "frame" | "broadcasts">,
     nowMs: Millis,
   ): readonly OverlayEffect[] {
-    const { replica, self } = this.parts;
+    const { replica, self, antiEntropy } = this.parts;
     const { from, delta, frame, broadcasts } = received;
     const hasQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
     const name = hasQueue ? origin : SHARED_QUEUE;
@@ -150,8 +151,10 @@ export class EntryIntake {
     const pool = replica.state(origin) === undefined ? "others" : "members";
     const results = { hasChanges: false, isIncomplete: false };
     const job: Job = { from, delta, frame, broadcasts, bytes, weight, pool, next: 0, ...results };
+    if (origin !== self && !this.hasRoomFor(job, jobs)) return [{ type: "deferred", origin }];
+
+    if (delta !== undefined) antiEntropy.onDeltaQueued(from, delta, nowMs);
     if (origin === self) return this.processAll(job, nowMs);
-    if (!this.hasRoomFor(job, jobs)) return [{ type: "deferred", origin }];
     this.queues.set(name, [...jobs, job]);
     return [];
   }
@@ -228,7 +231,7 @@ export class EntryIntake {
       return this.onDuplicate(job, nowMs);
     }
     const status = replica.state(origin) === undefined ? "unknown" : "known";
-    if (origin !== self && !this.budgets.admits(origin, status, nowMs)) {
+    if (origin !== self && !this.budgets.admits(entry, status, nowMs)) {
       this.costLeft -= KNOWN_COST;
       job.isIncomplete = true;
       this.budgets.defer(origin, status, nowMs);
@@ -287,14 +290,15 @@ export class EntryIntake {
   private finishDelta(job: Job, delta: Delta, nowMs: Millis): readonly OverlayEffect[] {
     const { replica, antiEntropy, isNeighbour } = this.parts;
     const { from } = job;
-    if (job.isIncomplete) return [];
-    replica.cover(delta.origin, delta.from, delta.to);
-    if (!job.hasChanges) return [];
-    if (delta.rest === "more") return antiEntropy.requestMore(from);
+    if (!job.isIncomplete) replica.cover(delta.origin, delta.from, delta.to);
+    if (job.isIncomplete || !job.hasChanges) {
+      return antiEntropy.onDeltaMerged(from, delta, "no-progress", nowMs);
+    }
+
     // Only recheck with neighbours. If other peers kept a node up to date this way, it would never
     // be considered silent, and no one would probe it.
-    if (isNeighbour(from)) antiEntropy.recheck(from, nowMs);
-    return [];
+    if (delta.rest === "none" && isNeighbour(from)) antiEntropy.recheck(from, nowMs);
+    return antiEntropy.onDeltaMerged(from, delta, "progress", nowMs);
   }
 
   /**
@@ -316,7 +320,7 @@ export const ORIGIN_ENTRIES_PER_SECOND = 200;
 const ORIGIN_ENTRIES_BURST = ENTRIES_PER_ORIGIN_MAX;
 const ORIGIN_BYTES_PER_SECOND = 64 * 1024;
 const ORIGIN_BYTES_BURST = ORIGIN_BYTES_MAX;
-/** The rate limit that all unknown origins share. It allows 200 Pis to start at the same time. */
+/** The rate limit for admitting unknown origins. A new node can admit 1,000 Pis in one go. */
 const UNKNOWN_ORIGINS_PER_SECOND = 50;
 const UNKNOWN_ORIGINS_BURST = 1_024;
 /**
@@ -348,8 +352,14 @@ class OriginBudgets {
   );
   private cleanedMs: Millis = 0;
 
-  admits(origin: NodeId, status: "known" | "unknown", nowMs: Millis): boolean {
-    if (status === "unknown") return this.unknownOrigins.take(1, nowMs);
+  admits({ origin, key }: Entry, status: "known" | "unknown", nowMs: Millis): boolean {
+    if (status === "unknown") {
+      // Only the start of an incarnation can admit an origin. Other entries are free, because the
+      // replica refuses them without checking their signatures.
+      if (key === INCARNATION_KEY) return this.unknownOrigins.take(1, nowMs);
+      return this.unknownOrigins.has(1, nowMs);
+    }
+
     const { entries, bytes } = this.budgetOf(origin);
     return entries.has(1, nowMs) && bytes.has(1, nowMs);
   }
