@@ -7,7 +7,7 @@ import { type CheckedStep, evicted, lost, type Rule, received, sent, sentTo } fr
 const JOIN = "HyParView, join";
 const ACTIVE = "HyParView, active view";
 const PASSIVE = "HyParView, passive view";
-const OURS = "docs/internals/protocol.md, differences from HyParView";
+const OURS = "docs/internals/papers.md, differences from HyParView";
 
 /** At most this many evictions for the requests of others in 10 s: 10 at once, one a second. */
 const FORCED_MAX = 20;

@@ -6,7 +6,7 @@ import { type MeshRule, type MeshStep, received, sent, sentTo } from "./step.ts"
 
 const EAGER = "Plumtree, eager push";
 const LAZY = "Plumtree, lazy push and repair";
-const OURS = "docs/internals/protocol.md, differences from Plumtree";
+const OURS = "docs/internals/papers.md, differences from Plumtree";
 
 /** An announced entry is waited for at most this long before it is asked for. */
 const WAIT_MS_MAX = 1.5 * SECOND_MS;

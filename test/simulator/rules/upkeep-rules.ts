@@ -112,7 +112,7 @@ export const UPKEEP_RULES: readonly Rule[] = [
       const shuffle = received(step, "shuffle")?.message;
       const answer = shuffle && sentTo(step, "shuffle-reply", shuffle.origin.id);
       if (shuffle === undefined || answer === undefined) return undefined;
-      const most = Math.min(step.before.passive.size, shuffle.peers.length);
+      const most = Math.min(step.before.passive.size, shuffle.peers.length + 1);
       if (answer.peers.length < most) return `the answer names ${answer.peers.length} peers`;
       return lostTooEarly(step, answer.peers, [shuffle.origin, ...shuffle.peers]);
     },

@@ -321,7 +321,7 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "the answer to a SHUFFLE names only one peer",
     file: "protocol/overlay/hyparview.ts",
-    from: "this.views.randomPassive(peers.length)",
+    from: "this.views.randomPassive(peers.length + 1)",
     to: "this.views.randomPassive(1)",
   },
   {

@@ -184,7 +184,7 @@ export class Hyparview {
 
   /**
    * Accepts a new node, and introduces it to the mesh by starting a random walk through each of our
-   * other neighbours (section 4.3).
+   * other neighbours (section 4.2).
    */
   private onJoin(peer: Peer, nowMs: Millis): void {
     if (!this.makeRoomFor(peer.id, "forced", nowMs)) return this.refuse(peer, nowMs);
@@ -197,7 +197,7 @@ export class Hyparview {
   }
 
   /**
-   * Continues the random walk for a new node (section 4.3). If the walk has run out of hops or has
+   * Continues the random walk for a new node (section 4.2). If the walk has run out of hops or has
    * nowhere to go, we ask the new node to become our neighbour.
    */
   private onForwardJoin(from: Peer, joiner: Peer, givenTtl: number, nowMs: Millis): void {
@@ -257,7 +257,8 @@ export class Hyparview {
     if (ttl > 0 && this.views.active.size > 1 && next !== undefined) {
       return this.send(next, { type: "shuffle", origin, ttl, peers }, nowMs);
     }
-    const ownPeers = this.views.randomPassive(peers.length);
+    // The reply names as many peers as the request, which also introduces its origin.
+    const ownPeers = this.views.randomPassive(peers.length + 1);
     this.send(origin, { type: "shuffle-reply", peers: ownPeers }, nowMs);
     const expendable = ownPeers.map(({ id }) => id);
     this.learnPeers([origin], expendable, undefined);
@@ -309,7 +310,7 @@ export class Hyparview {
     }
   }
 
-  /** Fills the active view with peers from the passive view (section 4.5). */
+  /** Fills the active view with peers from the passive view (section 4.3). */
   private fill(nowMs: Millis): void {
     const { activeMin, activeMax } = this.parameters;
     let wanted = Math.min(activeMin, activeMax) - this.views.active.size - this.requests.size;

@@ -28,7 +28,7 @@ const GRAFT_DELAY_MS_MAX = 1_500;
 
 interface Missing {
   readonly announcement: EntryAnnouncement;
-  readonly announcers: NodeId[];
+  announcers: NodeId[];
   readonly sinceMs: Millis;
   dueMs: Millis;
 }
@@ -42,7 +42,7 @@ export interface BroadcastSource {
 }
 
 /**
- * Plumtree (Leitão, Pereira and Rodrigues, SRDS 2007, algorithms 1 and 2), with one tree that all
+ * Plumtree (Leitão, Pereira and Rodrigues, SRDS 2007, algorithms 1 to 3), with one tree that all
  * writers share. Every neighbour is either eager or lazy, never both. The replica's version vectors
  * record which entries are known, so we don't need a list of received message IDs.
  *
@@ -87,6 +87,10 @@ export class Plumtree {
     this.pushes.delete(peer);
     this.lazyPushes.drop(peer);
     this.lazyPushes.onTreeChange(nowMs);
+    for (const missing of this.missing.values()) {
+      missing.announcers = missing.announcers.filter((announcer) => announcer !== peer);
+    }
+
     if (!wasEager) return [];
     const spare = [...this.lazy];
     for (const other of spare) this.makeEager(other);
