@@ -28,13 +28,15 @@ export class Dialer {
   dialPeer({ id, addresses }: Peer): boolean {
     const [first, ...rest] = addresses;
     if (first === undefined) return false;
-    const isActive = [...this.active.values()].some(({ peer }) => peer === id);
-    if (!isActive) this.start(first, { peer: id, rest });
+
+    const attempts = [...this.active.values(), ...this.waiting.map(({ attempt }) => attempt)];
+    if (!attempts.some(({ peer }) => peer === id)) this.start(first, { peer: id, rest });
     return true;
   }
 
   /** Dials an address without knowing which node will answer. */
   dialAddress(address: Address): void {
+    if (this.active.has(address) || this.waiting.some((dial) => dial.address === address)) return;
     this.start(address, { peer: undefined, rest: [] });
   }
 
@@ -64,21 +66,23 @@ export class Dialer {
     this.startWaiting();
   }
 
+  /**
+   * Queues a dial. A dial to a peer is never dropped, even if its address is busy with another
+   * peer, because the overlay doesn't dial that peer again until it has heard the result.
+   */
   private start(address: Address, attempt: Attempt): void {
-    if (this.active.has(address)) return;
-    if (this.active.size >= DIALS_MAX) {
-      this.waiting.push({ address, attempt });
-      return;
-    }
-    this.active.set(address, attempt);
-    this.dial(address, attempt.peer);
+    this.waiting.push({ address, attempt });
+    this.startWaiting();
   }
 
   private startWaiting(): void {
     while (this.active.size < DIALS_MAX) {
-      const next = this.waiting.shift();
+      const next = this.waiting.find(({ address }) => !this.active.has(address));
       if (next === undefined) return;
-      this.start(next.address, next.attempt);
+
+      this.waiting = this.waiting.filter((dial) => dial !== next);
+      this.active.set(next.address, next.attempt);
+      this.dial(next.address, next.attempt.peer);
     }
   }
 }
