@@ -47,6 +47,13 @@ for (const [answer, next] of Object.entries({ refused: "join", accepted: "neighb
   });
 }
 
+test("if its contact stays silent, a node joins through another peer within about 2 s", () => {
+  const node = startNode(2);
+  for (const peer of listDials(wake(node))) node.connectionUp(peer, 10);
+
+  assert.deepEqual(listMessages([...wake(node), ...wake(node)]), ["join"]);
+});
+
 test("when a dial fails, the node dials the next peer immediately", () => {
   const node = startNode(8);
   const [peer] = listDials(wake(node));

@@ -21,7 +21,7 @@ type Purpose = "contact" | "join" | "fill" | "walk" | "probe";
 
 interface Request {
   readonly purpose: Purpose;
-  readonly deadlineMs: Millis;
+  readonly sinceMs: Millis;
 }
 
 /**
@@ -299,8 +299,8 @@ export class Hyparview {
 
   private maintain(nowMs: Millis, silentNodes: () => readonly NodeId[]): void {
     this.maintainAtMs = nowMs + jittered(this.random, this.parameters.maintenanceMs, LEEWAY);
-    for (const [id, { deadlineMs }] of [...this.requests]) {
-      if (deadlineMs <= nowMs) this.requests.delete(id);
+    for (const [id, { sinceMs }] of [...this.requests]) {
+      if (sinceMs + this.parameters.requestMs <= nowMs) this.requests.delete(id);
     }
     this.fill(nowMs);
     this.probe(nowMs, silentNodes);
@@ -315,7 +315,7 @@ export class Hyparview {
     const { activeMin, activeMax } = this.parameters;
     let wanted = Math.min(activeMin, activeMax) - this.views.active.size - this.requests.size;
     // Once we have joined, the contacts that are still being dialled won't be asked.
-    if (this.phase === "joined") wanted += this.countRequests("contact");
+    if (this.phase === "joined") wanted += this.listRequests("contact").length;
     if (wanted <= 0) return;
     const mayTry = (id: NodeId) =>
       this.addressBook.mayTry(id, nowMs) && !this.requests.has(id) && !this.views.active.has(id);
@@ -349,21 +349,24 @@ export class Hyparview {
     if (this.requests.has(peer.id)) return;
     if (this.outbox.peer(peer.id) !== undefined) return this.joinThrough(peer, nowMs);
 
-    const deadlineMs = nowMs + this.parameters.requestMs;
-    this.requests.set(peer.id, { purpose: "contact", deadlineMs });
+    this.requests.set(peer.id, { purpose: "contact", sinceMs: nowMs });
     this.outbox.dial(this.addressBook.get(peer.id) ?? peer);
   }
 
-  /** Sends JOIN to a connected peer, unless another peer has answered our dial sooner. */
+  /**
+   * Sends JOIN to a connected peer, unless we have just sent one. A contact that doesn't answer
+   * therefore only holds us up until the next maintenance or the one after it.
+   */
   private joinThrough(contact: Peer, nowMs: Millis): void {
     this.requests.delete(contact.id);
+    if (this.phase === "joined") return;
 
-    if (this.phase === "joined" || this.countRequests("join") > 0) return;
-    this.requestNeighbor(contact, "join", nowMs);
+    const isRecent = ({ sinceMs }: Request) => nowMs - sinceMs < this.parameters.maintenanceMs;
+    if (!this.listRequests("join").some(isRecent)) this.requestNeighbor(contact, "join", nowMs);
   }
 
-  private countRequests(purpose: Purpose): number {
-    return [...this.requests.values()].filter((request) => request.purpose === purpose).length;
+  private listRequests(purpose: Purpose): readonly Request[] {
+    return [...this.requests.values()].filter((request) => request.purpose === purpose);
   }
 
   /**
@@ -429,7 +432,7 @@ export class Hyparview {
     if (peer.id === this.self || this.requests.has(peer.id) || this.views.active.has(peer.id)) {
       return;
     }
-    this.requests.set(peer.id, { purpose, deadlineMs: nowMs + this.parameters.requestMs });
+    this.requests.set(peer.id, { purpose, sinceMs: nowMs });
     const addresses = this.addresses();
     // Two nodes that only have each other are as isolated as a node without neighbours.
     const isIsolated = this.views.active.size <= 1 || purpose === "probe";
