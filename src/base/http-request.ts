@@ -96,6 +96,8 @@ async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
       sent.on("response", resolve).on("error", reject);
       // If a device answers by switching protocols, the request closes without an error.
       sent.on("close", () => reject(CONNECTION_CLOSED));
+      // Node.js only adds this header by itself for methods that usually have a body.
+      if (body !== undefined) sent.setHeader("Content-Length", Buffer.byteLength(body));
       sent.end(body);
     });
     return await readReply(reply.statusCode ?? 0, reply.headersDistinct, reply);
