@@ -13,8 +13,9 @@ const LET_GO_MS = 15 * SECOND_MS;
 /** Both sides of a partition complete their failover within this time of each other. */
 const FAILOVER_MS = 20 * SECOND_MS;
 /**
- * After a freeze this long, other Pis may have taken over our devices: they drop our connections
- * after about 5 s, and then wait for `ABSENT_MS`. It must exceed the 5 s between two polls.
+ * After a freeze this long, other Pis may have taken over our heaters: they drop our connections
+ * after 2 s at the earliest, and then wait for `ABSENT_MS` and the handover. It must exceed the 5 s
+ * between two polls.
  */
 const FROZEN_MS = 8 * SECOND_MS;
 /** How long it takes after a freeze to drop dead connections, and to give up on their Pis. */
