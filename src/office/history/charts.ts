@@ -182,11 +182,18 @@ export class Charts {
 
   /** Reads one series, from the reading that is valid at the start. */
   private async runs(state: SeriesState, span: ChartSpan): Promise<readonly BucketRun[]> {
-    const nearMs = span.fromMs - LOOK_BACK_MS;
-    const runs = await this.read(state, { ...span, fromMs: nearMs });
-    if (runs.some(({ buckets }) => buckets.get(0).atMs <= span.fromMs)) return runs;
-    const earlier = { ...span, fromMs: span.fromMs - LOOK_BACK_MS_MAX, toMs: nearMs };
-    return [...(await this.read(state, earlier)), ...runs];
+    let runs = await this.read(state, span);
+    let toMs = span.fromMs;
+
+    // Looking back can mean decoding a whole day, so we only go as far as we have to.
+    for (const backMs of [LOOK_BACK_MS, LOOK_BACK_MS_MAX]) {
+      if (runs.some(({ buckets }) => buckets.get(0).atMs <= span.fromMs)) break;
+
+      const fromMs = span.fromMs - backMs;
+      runs = [...(await this.read(state, { ...span, fromMs, toMs })), ...runs];
+      toMs = fromMs;
+    }
+    return runs;
   }
 
   /**

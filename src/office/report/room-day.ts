@@ -149,7 +149,8 @@ class DayMinutes {
 
     const values = new Float64Array(this.flags.length).fill(Number.NaN);
     for (const { span, value } of terms.sensors) {
-      const first = this.minuteFrom(span[0]);
+      // Only occupancy depends on the hours before midnight.
+      const first = Math.max(this.minuteFrom(span[0]), isUse ? 0 : MIDNIGHT);
       const fromMs = this.timeOf(first);
       const toMs = this.timeOf(this.minuteFrom(span[1]));
       if (fromMs >= toMs) continue;

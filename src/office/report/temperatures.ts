@@ -26,16 +26,27 @@ export function temperatureParts(
     { from: 0, to: midnight },
     { from: midnight, to: mean.length },
   ]) {
-    const known = (all: Float64Array) => all.subarray(from, to).filter(Number.isFinite);
-    const means = known(mean);
-    if (means.length === 0) continue;
+    let minutes = 0;
+    let sum = 0;
+    let lowest = Infinity;
+    let highest = -Infinity;
+    for (let at = from; at < to; at++) {
+      const value = mean[at] ?? Number.NaN;
+      if (!Number.isFinite(value)) continue;
+
+      minutes += 1;
+      sum += value;
+      lowest = Math.min(lowest, min[at] ?? value);
+      highest = Math.max(highest, max[at] ?? value);
+    }
+    if (minutes === 0) continue;
 
     parts.push({
       from,
-      minutes: means.length,
-      min: rounded(Math.min(...known(min))),
-      mean: rounded(means.reduce((sum, one) => sum + one) / means.length),
-      max: rounded(Math.max(...known(max))),
+      minutes,
+      min: rounded(lowest),
+      mean: rounded(sum / minutes),
+      max: rounded(highest),
     });
   }
   return parts;
