@@ -35,9 +35,9 @@ function renameAuthor(fields: Fields, rename: (name: string) => string): Fields 
     if (typeof name === "string" && name !== "") shown = { ...shown, [field]: rename(name) };
   }
 
-  const { because, reason, desired, state } = fields;
-  if (because === undefined || Object(reason).type !== "manual") return shown;
+  if (fields.because === undefined || Object(fields.reason).type !== "manual") return shown;
 
+  const { reason, desired, state } = fields;
   // An actuator explains its desired state, whereas a switch event explains its actual state.
   const switched = (desired ?? state) === "on" ? "on" : "off";
   return { ...shown, because: explainInEnglish(Object(reason), switched) };
@@ -82,9 +82,12 @@ function mapObjects<D>(document: D, replace: (fields: Fields) => Fields): D {
   }
 
   let fields = document as Fields;
-  for (const name of Object.keys(fields)) {
-    const value = mapObjects(fields[name], replace);
-    if (value !== fields[name]) fields = { ...fields, [name]: value };
+  for (const name in document) {
+    const before = document[name];
+    if (typeof before !== "object") continue;
+
+    const value = mapObjects(before, replace);
+    if (value !== before) fields = { ...fields, [name]: value };
   }
   return replace(fields) as D;
 }
