@@ -100,7 +100,7 @@ interface MeasuredOffice {
   readonly mosquitto: Running;
 }
 
-/** Warms an office up, reports its costs, and profiles the publisher and an ordinary Pi. */
+/** Warms an office up, reports its costs, and profiles the busiest and an ordinary Pi. */
 export async function measurePis(office: MeasuredOffice, options: Options): Promise<void> {
   const { table, profileName, pis, mosquitto } = office;
   await warmUp(options);
@@ -120,7 +120,8 @@ export async function measurePis(office: MeasuredOffice, options: Options): Prom
   });
 
   const ordinary = costs.percents.indexOf(median(others));
-  await profile(`${profileName}-publisher`, pis[publisher] ?? {}, options);
+  const busiest = costs.percents.indexOf(Math.max(...costs.percents));
+  await profile(`${profileName}-busiest`, pis[busiest] ?? {}, options);
   await profile(`${profileName}-ordinary`, pis[ordinary] ?? {}, options);
 }
 

@@ -22,6 +22,8 @@ import { beginStep } from "../steps.ts";
 const TRIES = 20;
 /** A Pi holds back a device's 17th change within 10 s. With this pause there are at most 13. */
 const REST_MS = 800;
+/** Offices that run side by side would otherwise switch in step, and compete for the processor. */
+const REST_JITTER_MS = 200;
 const FAILOVER_S_MAX = 90;
 const SWITCH_MS_MAX = 5_000;
 
@@ -39,7 +41,7 @@ export class Lamp extends EventEmitter {
   /** Ends the motion and begins it again. Returns the ms until "on", or Infinity after 5 s. */
   async tryOnce(): Promise<number> {
     const off = await this.follow("off");
-    await sleep(REST_MS);
+    await sleep(REST_MS + Math.random() * REST_JITTER_MS);
     const on = await this.follow("on");
     await sleep(REST_MS);
     // A command that is only repeated is no answer to the motion.
