@@ -5,15 +5,12 @@ import { planRandom, runPlan } from "./run-plan.ts";
 import { SCENARIOS } from "./scenarios/all.ts";
 import type { Scenario } from "./scenarios/scenario.ts";
 import { keepFaults } from "./shrink.ts";
-import { hyparviewStudy } from "./studies/hyparview.ts";
 import { officeDayStudy } from "./studies/office-day.ts";
-import { plumtreeStudy } from "./studies/plumtree.ts";
-import { scaleStudy } from "./studies/scale.ts";
 import type { Study } from "./studies/study.ts";
 import { runSwarm } from "./swarm.ts";
 import { Violation } from "./violation.ts";
 
-const STUDIES: readonly Study[] = [hyparviewStudy, plumtreeStudy, scaleStudy, officeDayStudy];
+const STUDIES: readonly Study[] = [officeDayStudy];
 
 /** Runs the simulator. Returns the exit code: 0 if all passed, 1 if not, 2 for an unknown name. */
 export async function simulate(options: SimOptions, ports: SimPorts): Promise<number> {

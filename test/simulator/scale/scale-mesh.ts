@@ -16,6 +16,7 @@ export interface ScaleNode {
   readonly peer: Peer;
   readonly membership: Hyparview;
   readonly tree: Plumtree;
+  readonly connections: Map<NodeId, ScaleNode>;
   isAlive: boolean;
   wakeAtMs: Millis;
 }
@@ -44,9 +45,7 @@ export class ScaleMesh {
   readonly scheduler = new Scheduler();
   readonly nodes: ScaleNode[] = [];
   readonly broadcasts: Broadcast[] = [];
-  messages = 0;
   private readonly byId = new Map<NodeId, ScaleNode>();
-  private readonly connections = new Set<string>();
   private readonly random: SeededRandom;
   /** For each broadcast, the nodes that received it. */
   private readonly seen: Uint8Array[] = [];
@@ -135,6 +134,7 @@ export class ScaleMesh {
         },
         random,
       ),
+      connections: new Map(),
       isAlive: true,
       wakeAtMs: Number.POSITIVE_INFINITY,
     };
@@ -164,12 +164,11 @@ export class ScaleMesh {
   }
 
   private send(from: ScaleNode, to: NodeId, message: Message): void {
-    this.messages += 1;
     this.count(message);
-    const far = this.byId.get(to);
     this.later(this.latency(), () => {
-      if (!this.connections.has(connectionName(from.peer.id, to))) return;
-      if (far?.isAlive) return this.receive(far, from, message);
+      const far = from.connections.get(to);
+      if (far === undefined) return;
+      if (far.isAlive) return this.receive(far, from, message);
       this.close(from, to);
       this.settle(from, from.membership.connectionDown(to, this.scheduler.nowMs));
     });
@@ -214,21 +213,24 @@ export class ScaleMesh {
       if (far === undefined || !far.isAlive) {
         return this.settle(from, from.membership.dialFailed(to, nowMs));
       }
-      const name = connectionName(from.peer.id, to);
-      if (this.connections.has(name)) return;
-      this.connections.add(name);
+      if (from.connections.has(to)) return;
+      from.connections.set(to, far);
+      far.connections.set(from.peer.id, from);
       this.settle(far, far.membership.connectionUp(from.peer, nowMs));
       this.settle(from, from.membership.connectionUp(far.peer, nowMs));
     });
   }
 
   private close(from: ScaleNode, to: NodeId): void {
-    if (!this.connections.delete(connectionName(from.peer.id, to))) return;
-    const far = this.byId.get(to);
+    const far = from.connections.get(to);
+    if (far === undefined) return;
+
+    from.connections.delete(to);
+    far.connections.delete(from.peer.id);
     const { nowMs } = this.scheduler;
     this.perform(from, from.membership.connectionDown(to, nowMs));
     this.later(this.latency(), () => {
-      if (!far?.isAlive || this.connections.has(connectionName(from.peer.id, to))) return;
+      if (!far.isAlive || from.connections.has(to)) return;
       this.settle(far, far.membership.connectionDown(from.peer.id, this.scheduler.nowMs));
     });
   }
@@ -290,8 +292,4 @@ function entryOf(origin: NodeId, seq: number): Entry {
     body: nothing,
     signature: nothing,
   };
-}
-
-function connectionName(one: NodeId, other: NodeId): string {
-  return one < other ? `${one} ${other}` : `${other} ${one}`;
 }
