@@ -195,7 +195,8 @@ function ratioTable(ours: Results, theirs: NonNullable<Results["beside"]>): stri
   return table([["", "this checkout", theirs.name, "ratio"], ...rows]);
 }
 
-function comparison(cells: readonly Cell[]): string {
+/** Formats the cells of one table as Markdown. */
+export function comparison(cells: readonly Cell[], title = ""): string {
   const columns = [...new Set(cells.map(({ column }) => column))];
   const text = (row: string, column: string) => {
     const { value = "-" } = cells.find((one) => one.row === row && one.column === column) ?? {};
@@ -203,11 +204,11 @@ function comparison(cells: readonly Cell[]): string {
   };
   const rows = [...new Set(cells.map(({ row }) => row))];
   const body = rows.map((row) => [row, ...columns.map((column) => text(row, column))]);
-  return table([["", ...columns], ...body]);
+  return table([[title, ...columns], ...body]);
 }
 
 /** A Markdown table that is also readable in a terminal. The first row is its head. */
-function table(rows: readonly (readonly string[])[]): string {
+export function table(rows: readonly (readonly string[])[]): string {
   const [head = [], ...body] = rows;
   const widths = head.map((_, at) => Math.max(3, ...rows.map((row) => row[at]?.length ?? 0)));
   const line = (row: readonly string[]) =>
