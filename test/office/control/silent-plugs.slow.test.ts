@@ -26,7 +26,8 @@ const MAY_BE_ON = textPattern("problems", "mayBeOn");
 async function heatedLab(context: TestContext, settings: object) {
   const office = new MemoryOffice(context);
   const { broker, world } = office;
-  const plug = new ZigbeePlug(broker, TOPIC, (answer) => world.scheduler.set(50, answer));
+  const link = { delayMs: 50 };
+  const plug = new ZigbeePlug(broker, TOPIC, (answer) => world.scheduler.set(link.delayMs, answer));
   announceZigbee(broker, 1, "plug", ZIGBEE_MODELS.plug);
   const box = { stat_t: TOPIC, cmd_t: `${TOPIC}/set`, val_tpl: "{{ value_json.state }}" };
   const announcement = { ...box, dev: { ids: "box" } };
@@ -54,7 +55,7 @@ async function heatedLab(context: TestContext, settings: object) {
     return { brief: `${actuator?.state}, ${action}, ${alert?.type}`, alert };
   };
   assert.equal((await shownAfter(MINUTE_MS, 17)).brief, "on, heating, undefined");
-  return { office, plug, lab, shownAfter };
+  return { office, plug, link, lab, shownAfter };
 }
 
 for (const [name, settings] of Object.entries(PLUGS)) {
@@ -69,6 +70,19 @@ for (const [name, settings] of Object.entries(PLUGS)) {
 
     plug.answers = "all";
     assert.equal((await shownAfter(45 * SECOND_MS, 28)).brief, "off, idle, undefined");
+    assert.equal(plug.state, "off");
+  });
+
+  test(`late answers of ${name} aren't mistaken for presses of its button`, async (context) => {
+    const { plug, link, lab, shownAfter } = await heatedLab(context, settings);
+    link.delayMs = 30 * SECOND_MS;
+
+    // The plug is told "off", "on" and "off" before its first answer arrives.
+    for (const degC of [28, 17, ...Array<number>(12).fill(28)]) {
+      await shownAfter(10 * SECOND_MS, degC);
+      const [heater] = await lab.call<ActuatorDocument[]>("GET /v1/actuators");
+      assert.equal(heater?.mode, "automatic");
+    }
     assert.equal(plug.state, "off");
   });
 }

@@ -39,7 +39,8 @@ export class ZigbeePlug extends ZigbeeDevice {
       if (isCommand && this.loseCommands-- > 0) return;
 
       if (isCommand) this.state = text === "ON" ? "on" : "off";
-      later(() => this.report({ state: this.state.toUpperCase() }));
+      const state = this.state.toUpperCase();
+      later(() => this.report({ state }));
     };
   }
 }

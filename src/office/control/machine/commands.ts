@@ -10,6 +10,7 @@ import type { Competitors } from "../partition/missing-pis.ts";
 import { NEVER, NO_TRIP, overrideMs } from "./core.ts";
 import {
   isBlind,
+  listUnreported,
   type PendingCommand,
   type SwitchMachine,
   stanceIn,
@@ -95,16 +96,22 @@ export function startCommand(
 /** Records that a command was sent without an error. Only a read can confirm its effect. */
 export function afterCommandSent(
   machine: SwitchMachine,
-  { to, askedMs, wasIgnored, timerEndsMs }: PendingCommand,
+  { to, askedMs, isChange, wasIgnored, timerEndsMs }: PendingCommand,
   nowMs: Millis,
 ): SwitchMachine {
   const beginsPause = isBlind(machine) && to === "off" && machine.commands.sent !== "off";
   const failure = wasIgnored ? fault("plug-not-switching") : undefined;
 
+  // A command that undoes an unreported change is a change too, even if it matches the last report.
+  const unreported = [...listUnreported(machine, nowMs)];
+  const previous = unreported.at(-1);
+  const willChange = previous === undefined ? isChange : previous.state !== to;
+  if (willChange) unreported.push({ state: to, atMs: askedMs });
+
   return {
     ...machine,
     sinceMs: beginsPause ? nowMs : machine.sinceMs,
-    commands: { ...machine.commands, sent: to, failure },
+    commands: { ...machine.commands, sent: to, failure, unreported },
     timerEndsMs,
     nextReadMs: askedMs,
   };

@@ -10,7 +10,7 @@ import type { ActuatorStatus } from "#firmware-bridge/actuators/driver";
 import type { ActuatorPolicy } from "../inputs.ts";
 import type { Competitors } from "../partition/missing-pis.ts";
 import { NEVER, NO_TRIP, overrideMs } from "./core.ts";
-import { type SwitchMachine, stanceIn } from "./states.ts";
+import { listUnreported, type SwitchMachine, stanceIn } from "./states.ts";
 import { ANSWER_MS_MAX, DEVICE_TIMER_MS, SLACK_MS } from "./timing.ts";
 
 /** Reads that are further apart than this leave a gap, in which a whole run may have happened. */
@@ -47,6 +47,8 @@ interface Findings {
   readonly mayHaveSwitchedItself: boolean;
   /** Whether the report confirms our last command. */
   readonly isConfirmation: boolean;
+  /** Whether the report is the next one that our commands should cause, however late it is. */
+  readonly isExpected: boolean;
 }
 
 /** Returns the state after a device has reported that it is on or off. */
@@ -81,6 +83,7 @@ function examine(machine: SwitchMachine, report: Report): Findings {
     hasRestarted,
     mayHaveSwitchedItself: isNewTrip || hasRestarted || nowMs >= timerEndsMs - SLACK_MS,
     isConfirmation: last?.isOpen === true && last.state === status.state,
+    isExpected: listUnreported(machine, nowMs)[0]?.state === status.state,
   };
 }
 
@@ -112,6 +115,7 @@ function noteCause(machine: SwitchMachine, findings: Findings): SwitchMachine {
   if (status.cause === "button") return withPress(machine, policy, "certain");
   if (status.cause === "timer" || status.cause === "restart") return machine;
   if (findings.isConfirmation || findings.mayHaveSwitchedItself) return machine;
+  if (findings.isExpected) return machine;
 
   // If the change happened during a gap in the reads, its cause is unknown.
   const wasWatched = findings.watchedMs < nowMs;
@@ -226,6 +230,7 @@ function noteConfirmation(machine: SwitchMachine, findings: Findings): SwitchMac
     commands: {
       ...machine.commands,
       last: isSettled ? { ...last, isOpen: false } : last,
+      unreported: listUnreported(machine, nowMs).slice(findings.isExpected ? 1 : 0),
       unconfirmedSinceMs: NEVER,
       isEndUnconfirmed: false,
     },

@@ -11,6 +11,7 @@ import type { ActuatorStatus } from "#firmware-bridge/actuators/driver";
 import type { ActuatorPolicy } from "../inputs.ts";
 import { type Stance, stanceOf } from "../partition/stance.ts";
 import { type ActuatorMemory, type ControlCore, NEVER, NO_TRIP } from "./core.ts";
+import { REPORT_DELAY_MS_MAX } from "./timing.ts";
 
 /** The current step in the exchange with the device. Only one call is in progress at a time. */
 export type Phase =
@@ -89,6 +90,8 @@ interface Commands {
   readonly last: Command | undefined;
   /** The state in the last command that was sent without an error. */
   readonly sent: Switched | undefined;
+  /** The changes that we have sent and the device hasn't reported yet, the oldest first. */
+  readonly unreported: readonly Pick<Command, "state" | "atMs">[];
   /** Why the last command had no effect. This is cleared once the command is no longer needed. */
   readonly failure: Fault | undefined;
   /** When we sent the first command since a readable device last reported its state. */
@@ -142,6 +145,7 @@ export function initialMachine(device: DeviceTraits, former?: ActuatorMemory): S
     commands: {
       last: undefined,
       sent: undefined,
+      unreported: [],
       failure: undefined,
       unconfirmedSinceMs: NEVER,
       // A device with a timer needs no confirmation, because the timer ends the run anyway.
@@ -158,6 +162,11 @@ export function initialMachine(device: DeviceTraits, former?: ActuatorMemory): S
 export function isBlind({ contact }: SwitchMachine): boolean {
   if (contact.name === "unreachable") return contact.wasSilent;
   return contact.name === "write-only" || contact.name === "silent";
+}
+
+/** Returns the changes whose reports may still be on their way, the oldest first. */
+export function listUnreported({ commands }: SwitchMachine, nowMs: Millis): Commands["unreported"] {
+  return commands.unreported.filter(({ atMs }) => nowMs - atMs <= REPORT_DELAY_MS_MAX);
 }
 
 /** Returns how firmly this Pi holds its last decision against a competing controller. */

@@ -9,6 +9,9 @@ export const AGAIN_MS = 4 * SECOND_MS;
 /** A device that takes longer than this to respond is considered unreachable. */
 export const ANSWER_MS_MAX = 8 * SECOND_MS;
 
+/** An overloaded MQTT broker, bridge or Pi can delay the report of a change by this much. */
+export const REPORT_DELAY_MS_MAX = MINUTE_MS;
+
 /** Devices count their timers and their uptime in whole seconds, so comparisons need some slack. */
 export const SLACK_MS = 2 * SECOND_MS;
 
