@@ -19,7 +19,7 @@ const LIST = Object.entries(SECTIONS).map(
 const USAGE = `Usage: npm run bench -- [SECTION...] [options]
 
 Measures Watercooler's goals with real processes, and compares it with other systems. All sections
-together take half an hour. All except "card" need a machine that does nothing else.
+together take about an hour. All except "card" need a machine that does nothing else.
 
 ${LIST.join("\n")}
 
