@@ -40,7 +40,12 @@ function fromGuide(text: string): string {
 function runIn(context: TestContext, namespace: string, commands: string): () => void {
   const args = ["netns", "exec", namespace, "sh", "-c", commands];
   const child = spawn("ip", args, { cwd: SCRIPTS, detached: true, stdio: "ignore" });
+  let isStopped = false;
   const stop = () => {
+    // A killed group can be gone before Node.js reports the exit, so it is only killed once.
+    if (isStopped) return;
+    isStopped = true;
+
     if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
       process.kill(-child.pid, "SIGKILL");
     }
