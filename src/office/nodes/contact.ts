@@ -19,7 +19,7 @@ type NodeState = "online" | "offline" | "stopped";
 /** A Pi without contact has this long to refute that, with new connections or any other entry. */
 const OFFLINE_MS = 2 * SECOND_MS;
 /** Others serve the devices of an offline Pi after this time without contact. Lamps wait for it. */
-const ABSENT_MS = 3 * SECOND_MS;
+const ABSENT_MS = 5 * SECOND_MS;
 /** After this time, a Pi's values are old and all its work moves. A restart takes less. */
 export const SILENT_MS = 20 * SECOND_MS;
 

@@ -12,12 +12,8 @@ import { absentNodes, SILENT_MS, silentNodes, unreachedNodes } from "../../nodes
 const LET_GO_MS = 15 * SECOND_MS;
 /** Both sides of a partition complete their failover within this time of each other. */
 const FAILOVER_MS = 20 * SECOND_MS;
-/**
- * After a freeze this long, other Pis may have taken over our heaters: they drop our connections
- * after 2 s at the earliest, and then wait for `ABSENT_MS` and the handover. It must exceed the 5 s
- * between two polls.
- */
-const FROZEN_MS = 8 * SECOND_MS;
+/** After a freeze this long, which misses two polls, other Pis may have taken over our devices. */
+const FROZEN_MS = 10 * SECOND_MS;
 /** How long it takes after a freeze to drop dead connections, and to give up on their Pis. */
 const WAKING_MS = { connections: SECOND_MS, pis: SILENT_MS + 15 * SECOND_MS };
 
