@@ -192,8 +192,9 @@ function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySe
     ...(connections.get(self) ?? []).filter((id) => connections.has(id)),
   ]);
   for (const from of reached) {
-    for (const to of connections.get(from) ?? [])
-      if (connections.get(to)?.includes(from)) reached.add(to);
+    for (const to of connections.get(from) ?? []) {
+      if (connections.get(to)?.includes(from) && !isStillLost(replica, to)) reached.add(to);
+    }
   }
   for (const id of memory.reached) {
     const node = reached.has(id) ? undefined : replica.state(id);
@@ -202,4 +203,24 @@ function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySe
   memory.connections = connections;
   memory.reached = reached;
   return reached;
+}
+
+/**
+ * Whether a lost Pi still lists a neighbour that has dropped it, which a running Pi would have
+ * corrected. Without this check, a Pi that restarts could revive a dead neighbour for a moment,
+ * because their two outdated rows confirm each other.
+ */
+function isStillLost(replica: Replica, id: NodeId): boolean {
+  const { reached, reachedMs } = memoryOf(replica);
+  if (reached.has(id)) return false;
+
+  const node = replica.state(id);
+  const lostMs = node && reachedMs.get(node);
+  const row = connectionsTable.row(replica, id, ONLY);
+  if (lostMs === undefined || row === undefined || row.heardMs > lostMs) return false;
+
+  const connections = connectionsOf(replica);
+  return row.value.active.some(
+    (other) => reached.has(other) && !connections.get(other)?.includes(id),
+  );
 }

@@ -85,25 +85,28 @@ test("a Pi that stops in order says so at once, and keeps its work during a rest
   within(world, 2 * SECOND_MS, "it is back", () => areAllAlive(hosts));
 });
 
-test("a Pi that starts with old state neither loses the living nor revives the dead", () => {
-  const { world, hosts } = quietOffice(8);
-  const [starting, dead, ...rest] = hosts as readonly [SimHost, ...Hosts];
-  // The signs of life of these minutes are not on its card yet.
-  world.run(6 * MINUTE_MS);
-  starting.kill();
-  dead.kill();
-  world.run(30 * SECOND_MS);
-  starting.start();
-  for (let step = 0; step < 60; step++) {
-    assert.deepEqual(
-      offlineAt(starting).filter((id) => id !== dead.id),
-      [],
-    );
-    assert.ok(rest.every((host) => offlineAt(host).includes(dead.id)));
-    world.run(100);
-  }
-  assert.deepEqual(offlineAt(starting), [dead.id]);
-});
+// The result depends on the order in which the entries arrive, so one seed isn't enough.
+for (const seed of [1, 2, 3, 4]) {
+  test(`a restarted Pi neither loses the living nor revives the dead, seed ${seed}`, () => {
+    const { world, hosts } = quietOffice(8, seed);
+    const [starting, dead, ...rest] = hosts as readonly [SimHost, ...Hosts];
+    // The signs of life of these minutes are not on its card yet.
+    world.run(6 * MINUTE_MS);
+    starting.kill();
+    dead.kill();
+    world.run(30 * SECOND_MS);
+    starting.start();
+    for (let step = 0; step < 60; step++) {
+      assert.deepEqual(
+        offlineAt(starting).filter((id) => id !== dead.id),
+        [],
+      );
+      assert.ok(rest.every((host) => offlineAt(host).includes(dead.id)));
+      world.run(100);
+    }
+    assert.deepEqual(offlineAt(starting), [dead.id]);
+  });
+}
 
 test("a frozen Pi is offline, and is back soon after it runs again", () => {
   const { world, hosts } = quietOffice(8);
