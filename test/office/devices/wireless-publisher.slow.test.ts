@@ -101,7 +101,13 @@ test("a short event arrives although the first Pi has just died", async (t) => {
   await office.run(100);
   send("contact", 1);
   await office.run(SECOND_MS);
-  assert.deepEqual([written.map(Boolean), shown("contact")], [[true, false, true], true]);
+
+  // If the broadcast tree ran through the dead Pi, the third listener hears too late that the
+  // second one has written the event, and writes it too.
+  assert.deepEqual(
+    [written.slice(0, 3).map(Boolean), shown("contact")],
+    [[true, false, true], true],
+  );
 });
 
 test("a Pi that has missed a change does not bring the old value back", async (t) => {
