@@ -267,6 +267,13 @@ function privateServer(sockets: Set<Socket>): Server {
 /** Fastify listens at one address only, so each of our servers passes its requests on to it. */
 function attach(server: Server, { fastify }: ApiApp): void {
   server.on("request", (request, response) => {
+    // A stopping Pi has already closed its live sockets. If it still answered on connections that
+    // are open, the dashboard would conclude that a proxy is blocking WebSockets.
+    if (!server.listening) {
+      request.socket.destroy();
+      return;
+    }
+
     // A connection is not idle while its answer is computed. A first report can take a minute.
     response.on("timeout", () => {
       if (response.headersSent || !request.complete) request.socket.destroy();

@@ -265,3 +265,22 @@ test("the API stops within a second, and closes the live sockets", async (contex
   assert.equal(listening.size, 0);
   await assert.rejects(ask(port, "/v1/rooms"), /ECONNREFUSED/);
 });
+
+test("a stopping API answers no new request on an open connection", async (context) => {
+  const { port, stop } = await serve(context);
+  const socket = connect(port, "127.0.0.1");
+  await once(socket, "connect");
+  const received: Buffer[] = [];
+  socket.on("data", (bytes: Buffer) => received.push(bytes));
+  socket.on("error", () => {});
+  const closed = new Promise((resolve) => socket.on("close", resolve));
+  socket.write("GET /v1/access HTTP/1.1\r\n");
+  // Once another request has been answered, the server has accepted this connection too.
+  await ask(port, "/v1/health");
+
+  const stopped = stop();
+  socket.write("Host: localhost\r\n\r\n");
+  await Promise.all([stopped, closed]);
+
+  assert.equal(Buffer.concat(received).toString(), "");
+});
