@@ -81,7 +81,8 @@ export function startDevices(
  */
 export async function startBroker(ids: readonly string[], heaters: readonly { id: string }[]) {
   const [port] = await freePorts(1);
-  const file = join(tmpdir(), "mosquitto.conf");
+  // Sections that run at the same time share the temporary folder.
+  const file = join(tmpdir(), `mosquitto-${process.pid}.conf`);
   // The default of 1,000 is less than the announcements that a new client gets at once.
   const queue = "max_queued_messages 10000";
   writeFileSync(file, `listener ${port} 127.0.0.1\nallow_anonymous true\n${queue}\n`);
